@@ -15,6 +15,8 @@ type goal struct {
 	preflight bool
 	// service: the run is about a service alone and looks at no endpoint.
 	service bool
+	// plans: the run only reads, and answers at its first look.
+	plans bool
 }
 
 func connecting() goal { return goal{decide: decideConnect, keeps: true, preflight: true} }
@@ -38,7 +40,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case err != nil:
 		return true
 	case action == ActionCreateEndpoint:
-		return now.missing()
+		return now.dangling()
 	case action == ActionAccept:
 		// An Approved connection is a registered one. A list may lack it once.
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
@@ -57,4 +59,10 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return !now.Begun.unregister || !now.Begun.remove
 	}
 	return false
+}
+
+// harmless reports whether the run is about to refuse a spec that names what is not there, before
+// anything has begun. That harms nobody, so seconds confirm it.
+func (g goal) harmless(now situation) bool {
+	return g.preflight && now.notFound != nil && now.untouched()
 }

@@ -16,9 +16,9 @@ type situation struct {
 	// serviceGone means that the last look did not find the service, so that what an
 	// earlier one read cannot be read again.
 	serviceGone bool
-	// absent says what the spec names and a cloud does not have; nil if nothing is
+	// notFound says what the spec names and a cloud does not have; nil if nothing is
 	// missing.
-	absent error
+	notFound error
 	changes
 	// recreated means that Azure shows a newer private endpoint than the one that is registered.
 	recreated bool
@@ -75,8 +75,8 @@ func (s situation) untouched() bool {
 	return s.endpoint.ProvisioningState == "" && s.endpoint.Connection == (Connection{}) && s.Begun == (tried{}) && !s.Replacing
 }
 
-// missing reports whether TiDB Cloud shows a registration that may work, and Azure no such endpoint.
-func (s situation) missing() bool {
+// dangling reports whether TiDB Cloud shows a registration that may work, and Azure no such endpoint.
+func (s situation) dangling() bool {
 	status := s.endpoint.Connection.Status
 	return s.endpoint.ProvisioningState == "" && (status == StatusActive || status == StatusPending)
 }

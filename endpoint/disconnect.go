@@ -77,6 +77,6 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 // run refreshes the endpoint and returns a run that goes on from there.
 func (e *Endpoint) run(ctx context.Context, spec Spec, goal goal) (*run, error) {
 	client := e.service.client
-	run := &run{client: client, source: client, spec: spec, goal: goal, service: e.service, endpoint: e, located: true, memory: memory{Started: true}, looks: 1}
+	run := &run{client: client, source: client, spec: spec, goal: goal, service: e.service, endpoint: e, located: true, memory: memory{Started: true}}
 	return run, run.heed(ctx, run.refresh)
 }

@@ -19,6 +19,7 @@ import (
 // outcome. If the request is refused or lost for a reason that may pass, act returns
 // nil and the run tries again, within bounds.
 func (r *run) act(ctx context.Context, action Action) error {
+	r.outcome.looked = false
 	err := r.do(ctx, action)
 	switch {
 	case err == nil:
@@ -39,8 +40,8 @@ func (r *run) weigh(ctx context.Context, action Action, err error) error {
 	if ctx.Err() != nil || !passing(action, err) {
 		return err
 	}
-	r.Refused.add(string(action), r.looks, time.Now())
-	r.Refused.err = err
+	r.Refused.add(string(action), time.Now())
+	r.Refused.err, r.outcome.refused = err, true
 	r.Begun.set(action, false) // it has had no effect
 	if action == ActionAccept && r.Refused.Looks > 1 && changing(r.service.Snapshot().ClusterState) {
 		r.Held, r.Refused = true, doubt{}
@@ -191,7 +192,7 @@ func (r *run) beginCreate(ctx context.Context) error {
 		return r.refreshAzure(ctx) // the operation may be too new to be readable
 	}}
 	// Azure has created another endpoint, so the registration is of one that is gone.
-	outdated := r.situation().missing() && r.reply != nil && r.reply.StatusCode == http.StatusCreated
+	outdated := r.situation().dangling() && r.reply != nil && r.reply.StatusCode == http.StatusCreated
 	r.endpoint.setAzure(privatelink.PrivateEndpoint{
 		Location: service.Region, ProvisioningState: privatelink.ProvisioningStateUpdating, SubnetID: r.spec.SubnetID,
 		Connections: []privatelink.Connection{{ServiceID: service.ResourceID, Status: privatelink.ConnectionStatusPending}},
@@ -243,14 +244,12 @@ func (r *run) failed(ctx context.Context, action Action, err error) error {
 		step = StepDelete
 	}
 	r.tell(step, r.endpoint.id.String(), string(privatelink.ProvisioningStateFailed), found(err))
-	r.Undone.add(string(action), r.looks, time.Now())
-	if !busy(err) || r.Undone.confirmed(r.client.confirmAfter(), time.Now()) {
+	r.Busy.add(string(action), time.Now())
+	if !busy(err) || r.Busy.confirmed(r.client.confirmAfter(), time.Now()) {
 		r.failure = err
 		return err
 	}
-	err = r.weigh(ctx, action, err)
-	r.Refused.look = r.looks + 1 // the present one, which the run counts when it ends
-	return err
+	return r.weigh(ctx, action, err)
 }
 
 func (r *run) beginUnregister(ctx context.Context) error {
@@ -312,7 +311,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 			return nil // another program has deleted it
 		}
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
-	case err != nil && r.situation().missing() && !passing(ActionDeleteEndpoint, err):
+	case err != nil && r.situation().dangling() && !passing(ActionDeleteEndpoint, err):
 		return nil // there is nothing to delete as far as the looks tell
 	case err != nil:
 		return r.leaving(ActionDeleteEndpoint, err)

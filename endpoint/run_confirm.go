@@ -1,8 +1,13 @@
 package endpoint
 
 import (
+	"errors"
 	"strings"
 	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // A single look may be wrong: replicas of either cloud lag behind writes, and a proxy
@@ -40,7 +45,6 @@ type doubt struct {
 	Conclusion string
 	Since      time.Time // the first look that led to it
 	Looks      int       // how many looks in a row have led to it
-	look       int       // number of the last one in its run
 	err        error     // what it showed, if that was an error; not encoded
 }
 
@@ -48,13 +52,12 @@ type doubt struct {
 func (d doubt) IsZero() bool { return d.Looks == 0 }
 
 // add counts a look of a run, at the time now, that has led to the conclusion.
-func (d *doubt) add(conclusion string, look int, now time.Time) {
+func (d *doubt) add(conclusion string, now time.Time) {
 	if d.Conclusion != conclusion && !strings.HasPrefix(d.Conclusion, conclusion+"; ") { // data of earlier releases has the remedy as well
 		*d = doubt{Since: now}
 	}
 	d.Conclusion = conclusion
 	d.Looks++
-	d.look = look
 }
 
 // confirmed reports whether enough looks have led to the conclusion.
@@ -86,4 +89,26 @@ func (c *Client) confirmAfter() time.Duration {
 		return c.options.ConfirmAfter
 	}
 	return defaultConfirmAfter
+}
+
+// retryPause returns how long to wait after a refusal, before the look that precedes another try.
+func (d doubt) retryPause(after time.Duration, now time.Time) time.Duration {
+	pause := d.pause(after, now)
+	if nameTaken(d.err) {
+		pause = nameAgain
+	}
+	return max(pause, min(asked(d.err), maxAsked))
+}
+
+// maxAsked bounds the wait that a refusal may ask for; neither cloud needs longer
+// (assumed).
+const maxAsked = 10 * time.Minute
+
+// asked returns how long the refusal of a request asks to wait.
+func asked(refusal error) time.Duration {
+	var reply *azcore.ResponseError
+	if errors.As(refusal, &reply) {
+		return pipeline.RetryAfter(reply.RawResponse)
+	}
+	return 0
 }

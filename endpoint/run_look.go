@@ -53,7 +53,7 @@ func (r *run) refreshAzure(ctx context.Context) error {
 	switch {
 	case !r.goal.removes:
 		return r.endpoint.readAzure(ctx, addressNeeded)
-	case r.plans:
+	case r.goal.plans:
 		return r.endpoint.readAzure(ctx, addressShown)
 	}
 	return r.endpoint.readAzure(ctx, addressSkipped)
@@ -123,9 +123,9 @@ func (r *run) classify(problems []error, state error) error {
 	if slices.ContainsFunc(problems, lasting) {
 		return all
 	}
-	r.absent = nil
+	r.notFound = nil
 	if slices.ContainsFunc(problems, func(problem error) bool { return problem != nil }) {
-		r.absent = all
+		r.notFound = all
 	}
 	return nil
 }
@@ -155,9 +155,6 @@ func (r *run) lookAfter(ctx context.Context, action Action) error {
 	err := r.lookFor(ctx, action)
 	if r.failure != nil {
 		return r.failure
-	}
-	if err == nil {
-		r.looks++
 	}
 	return r.tolerate(ctx, err)
 }

@@ -9,19 +9,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-// finish works on until the goal is reached.
-func (r *run) finish(ctx context.Context) error {
-	return r.loop(ctx, func() bool { return r.Action == ActionNone })
-}
-
-// confirm looks until the next action is confirmed. It changes nothing.
-func (r *run) confirm(ctx context.Context) error {
-	return r.loop(ctx, func() bool { return r.Action != ActionConfirm })
-}
-
-// loop takes steps until it is done. The first look of a wait comes at once: its reply may
+// finish takes steps until the goal is reached. The first look of a wait comes at once: its reply may
 // say when the next is due.
-func (r *run) loop(ctx context.Context, done func() bool) error {
+func (r *run) finish(ctx context.Context) error {
 	if !r.Started {
 		if err := r.step(ctx); err != nil {
 			return err
@@ -29,10 +19,10 @@ func (r *run) loop(ctx context.Context, done func() bool) error {
 	} else if err := r.choose(); err != nil {
 		return err
 	}
-	for !done() {
+	for r.Action != ActionNone {
 		var err error
 		if r.blind() || r.Action == ActionConfirm || r.Action == r.Awaited {
-			err = pipeline.Sleep(ctx, r.pause())
+			err = pipeline.Sleep(ctx, r.pause)
 		}
 		if err == nil {
 			err = r.step(ctx)
@@ -57,16 +47,17 @@ func (r *run) step(ctx context.Context) error {
 			return asError(r.Action.String(), r.spec.EndpointID.String(), ctx.Err())
 		}
 	}
-	if err := r.heed(ctx, r.advance); err != nil || !r.Started || r.blind() {
+	if err := r.heed(ctx, r.advance); err != nil {
 		return err
 	}
 	return r.choose()
 }
 
-// heed keeps how long the last reply to the requests of send asks to wait.
+// heed keeps the outcome of the requests of send, which is a look unless it acts.
 func (r *run) heed(ctx context.Context, send func(context.Context) error) error {
+	r.outcome = outcome{looked: true}
 	err := send(policy.WithCaptureResponse(ctx, &r.reply))
-	r.hint, r.reply = pipeline.RetryAfter(r.reply), nil
+	r.outcome.hint, r.reply = pipeline.RetryAfter(r.reply), nil
 	return err
 }
 
@@ -79,7 +70,6 @@ func (r *run) advance(ctx context.Context) error {
 		err := r.tolerate(ctx, r.recheck(ctx))
 		if err == nil && !r.blind() {
 			r.Unsure = false
-			r.looks++
 		}
 		return err
 	case r.Action.Changes():
@@ -91,17 +81,17 @@ func (r *run) advance(ctx context.Context) error {
 
 // choose decides on the next action.
 func (r *run) choose() (err error) {
-	now := r.endpoint.Snapshot()
-	if now.healthy() {
-		r.client.seen.register(now)
+	s := seen{outcome: r.outcome, at: time.Now()}
+	if !r.blind() {
+		if endpoint := r.endpoint.Snapshot(); endpoint.healthy() {
+			r.client.seen.register(endpoint)
+		}
+		if r.Action != ActionWaitForService { // whose look does not show the endpoint
+			r.decided = s.at
+		}
+		s.situation = r.situation()
 	}
-	r.Shown = r.Shown || now.ProvisioningState != ""
-	before := r.Action
-	r.Action, err = r.next()
-	if before != ActionWaitForService { // whose look does not show the endpoint
-		r.decided = time.Now()
-	}
-	r.Unsure = r.Unsure && r.Action != before // the same action again was not carried out
+	r.memory, r.pause, err = next(r.goal, r.spec, r.client.timing(), r.memory, s)
 	return err
 }
 
@@ -136,20 +126,4 @@ func (r *run) recheck(ctx context.Context) error {
 		}
 	}
 	return r.refreshAzure(ctx)
-}
-
-// pause returns how long to wait before the next step. A change follows its decision at once; a
-// look or a request that failed is never followed at once, whatever comes next.
-func (r *run) pause() time.Duration {
-	switch {
-	case r.blind():
-		return r.Trouble.pause(r.client.confirmAfter(), time.Now())
-	case r.Action.Changes():
-		return 0
-	case r.Action == ActionConfirm:
-		return r.confirmPause()
-	case r.hint > 0:
-		return r.hint
-	}
-	return r.client.after(r.Action)
 }

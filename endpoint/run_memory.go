@@ -17,16 +17,20 @@ type memory struct {
 	Awaited Action    `json:",omitempty"` // the action of the last wait
 	Since   time.Time `json:",omitzero"`  // the start of that wait
 
-	Doubt   doubt `json:",omitzero"` // conclusion from what was seen
-	Refused doubt `json:",omitzero"` // conclusion that an action is refused
-	Trouble doubt `json:",omitzero"` // conclusion that looks fail
-	Undone  doubt `json:",omitzero"` // conclusion that an operation fails however often it is begun
+	// Each of these counts something in a row, until it has lasted for ConfirmAfter.
+	Doubt   doubt `json:",omitzero"`       // looks that lead to the same doubtful decision; then the run follows it
+	Refused doubt `json:",omitzero"`       // refusals of an action's request; then it gives up
+	Trouble doubt `json:",omitzero"`       // looks that fail; then it gives up
+	Busy    doubt `json:"Undone,omitzero"` // operations that Azure accepts and then fails as busy; then it gives up
 
 	changes
 	Shown   bool `json:",omitempty"` // Azure has shown the private endpoint
 	Held    bool `json:",omitempty"` // TiDB Cloud has refused the endpoint while its cluster was being changed
 	Retried int  `json:",omitempty"` // creations that repaired or replaced something
 }
+
+// blind reports whether the last look failed. Then the run decides nothing.
+func (m memory) blind() bool { return !m.Trouble.IsZero() }
 
 // skew returns how much to add to the times of another process, which saved them when its clock
 // showed saved and wanted to go on at due. The clocks may differ, so at least nothing and at most
@@ -45,7 +49,7 @@ func skew(saved, due, now time.Time) time.Duration {
 
 // shift adds a skew to the times in m. A wait has its age whatever the pause was.
 func (m *memory) shift(skew time.Duration) {
-	for _, d := range []*doubt{&m.Doubt, &m.Refused, &m.Trouble, &m.Undone} {
+	for _, d := range []*doubt{&m.Doubt, &m.Refused, &m.Trouble, &m.Busy} {
 		if !d.IsZero() {
 			d.Since = d.Since.Add(skew)
 		}
@@ -58,7 +62,7 @@ func (m *memory) shift(skew time.Duration) {
 // resume goes on with the memory of another run, which saw the endpoint last, if it did.
 func (r *run) resume(m memory, last *EndpointSnapshot) {
 	r.memory = m
-	for _, d := range []*doubt{&r.Doubt, &r.Refused, &r.Trouble, &r.Undone} {
+	for _, d := range []*doubt{&r.Doubt, &r.Refused, &r.Trouble, &r.Busy} {
 		*d = d.past(time.Now())
 	}
 	if last == nil {

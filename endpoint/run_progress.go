@@ -103,8 +103,8 @@ func (r *run) inDoubt() string {
 	if r.Refused.err != nil {
 		return failure.Plainly(r.Refused.err)
 	}
-	if r.absent != nil {
-		return failure.Plainly(r.absent)
+	if r.notFound != nil {
+		return failure.Plainly(r.notFound)
 	}
 	return r.Doubt.Conclusion
 }

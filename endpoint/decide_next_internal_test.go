@@ -1,0 +1,65 @@
+package endpoint
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestNext hands next what a row of steps has brought, each after the pause that it has asked for.
+func TestNext(t *testing.T) {
+	t.Parallel()
+	steps := map[string]func(*memory, *seen){
+		"healthy":  func(*memory, *seen) {},
+		"failed":   func(_ *memory, s *seen) { s.endpoint.Connection.Status = StatusFailed },
+		"pending":  func(_ *memory, s *seen) { s.endpoint.Connection.Status = StatusPending },
+		"absent":   func(_ *memory, s *seen) { s.endpoint = EndpointSnapshot{} },
+		"typo":     func(_ *memory, s *seen) { s.notFound = ErrNotFound },
+		"hint":     func(_ *memory, s *seen) { s.hint = 7 * time.Second },
+		"unlooked": func(_ *memory, s *seen) { s.looked = false },
+		"blind":    func(m *memory, s *seen) { m.Trouble.add("no reply", s.at) },
+		"refused": func(m *memory, s *seen) {
+			m.Refused.add(string(m.Action), s.at)
+			s.outcome = outcome{refused: true}
+		},
+	}
+	const confirming = "Confirm 5s, Confirm 10s, Confirm 15s, Confirm 30s, Confirm 1m0s, "
+	for name, test := range map[string]struct{ steps, want string }{
+		"a wait has the pause of the reply": {"pending pending+hint healthy+hint", "WaitUntilActive 30s, WaitUntilActive 7s, None 0s"},
+		"a change has none":                 {"absent+hint", "CreateEndpoint 0s"},
+		"a deletion takes six looks":        {strings.Repeat("failed ", 6), confirming + "DeleteEndpoint 0s"},
+		"another picture starts them again": {"failed failed pending failed", "Confirm 5s, Confirm 10s, WaitUntilActive 30s, Confirm 5s"},
+		"only looks count":                  {strings.Repeat("failed ", 5) + "failed+unlooked failed", confirming + "Confirm 5s, DeleteEndpoint 0s"},
+		"a failed look decides nothing":     {"absent blind blind", "CreateEndpoint 0s, CreateEndpoint 5s, CreateEndpoint 10s"},
+		"a look follows each refusal":       {"absent absent+refused absent absent+refused", "CreateEndpoint 0s, Confirm 5s, CreateEndpoint 0s, Confirm 10s"},
+		"unless its work is done":           {"absent pending+refused", "CreateEndpoint 0s, WaitUntilActive 30s"},
+		"an error takes six looks":          {strings.Repeat("typo ", 6), confirming + "not found"},
+		"in seconds if nothing has begun":   {strings.Repeat("absent+typo ", 6), "Confirm 400ms, Confirm 800ms, Confirm 1.3s, Confirm 2.5s, Confirm 5s, not found"},
+	} {
+		var m memory
+		var got []string
+		at := time.Unix(1, 0)
+		for step := range strings.FieldsSeq(test.steps) {
+			spec, now := connected()
+			spec.MaxReplacements = 1
+			s := seen{now, outcome{looked: true}, at}
+			for part := range strings.SplitSeq(step, "+") {
+				steps[part](&m, &s)
+			}
+			after, pause, err := next(connecting(), spec, timing{confirmAfter: 2 * time.Minute}, m, s)
+			switch m, at = after, at.Add(pause); {
+			case errors.Is(err, ErrNotFound):
+				got = append(got, "not found")
+			case err != nil:
+				t.Fatalf("%s: %v", name, err)
+			default:
+				got = append(got, fmt.Sprintf("%s %v", string(m.Action), pause.Round(100*time.Millisecond)))
+			}
+		}
+		if got := strings.Join(got, ", "); got != test.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, test.want)
+		}
+	}
+}
