@@ -16,7 +16,7 @@ type ConnectOptions struct {
 // up to 5 more for a new cluster.
 //
 //  1. It checks the spec before any request, then against the cluster and the subnet
-//     before it creates anything. One error reports all problems.
+//     before it creates or replaces anything. One error reports all problems.
 //  2. It waits until the endpoint service is ACTIVE.
 //  3. It creates the private endpoint unless it exists. An existing one must fit the
 //     spec, or an error that matches [ErrMismatch] says how it differs.

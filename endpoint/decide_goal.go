@@ -10,7 +10,7 @@ type goal struct {
 	keeps bool
 	// removes: the run wants both sides to be gone.
 	removes bool
-	// preflight: before the run creates a private endpoint it checks whether a cloud
+	// preflight: before the run creates or replaces a private endpoint it checks whether a cloud
 	// would refuse it.
 	preflight bool
 	// service: the run is about a service alone and looks at no endpoint.

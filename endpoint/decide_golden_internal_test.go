@@ -58,6 +58,7 @@ func TestDecisions(t *testing.T) {
 				s.endpoint.ServiceID = servicePrefix + "another"
 			}
 		}},
+		{"the spec names another subnet", func(spec *Spec, _ *situation) { spec.SubnetID = subnet("another") }},
 		{"the endpoint service is Creating", func(_ *Spec, s *situation) { s.service.Status = ServiceStatusCreating }},
 		{"the cluster is PAUSED", func(_ *Spec, s *situation) { s.service.ClusterState = "PAUSED" }},
 	} {

@@ -90,6 +90,47 @@ func (s situation) unusable() (Origin, string) {
 	return s.endpoint.unusable()
 }
 
+// unusable returns why the endpoint can only be deleted and created again, and the
+// cloud that shows it; "" if it is usable.
+func (s EndpointSnapshot) unusable() (Origin, string) {
+	status := s.Connection.Status
+	switch {
+	case status == StatusFailed:
+		found := "the acceptance failed"
+		if s.Connection.Message != "" {
+			found += ": " + s.Connection.Message
+		}
+		return OriginTiDBCloud, found
+	case s.ProvisioningState == "" && (status == StatusActive || status == StatusPending):
+		return OriginAzure, "TiDB Cloud shows the endpoint as " + status.String() + ", but there is no such private endpoint"
+	case s.ProvisioningState == "":
+		return "", ""
+	case s.ProvisioningState == privatelink.ProvisioningStateDeleting:
+		return OriginAzure, "Azure is deleting the private endpoint"
+	case dead(s.ConnectionStatus):
+		return OriginAzure, "the endpoint's connection is " + string(s.ConnectionStatus)
+	case status == StatusActive && s.PrivateIPAddress != "" && s.Connection.PrivateIPAddress != "" && s.Connection.PrivateIPAddress != s.PrivateIPAddress:
+		return OriginTiDBCloud, "the address registered is " + s.Connection.PrivateIPAddress + ", the endpoint has " + s.PrivateIPAddress
+	}
+	return "", ""
+}
+
+// healthy reports whether both clouds show the endpoint as ready to use.
+func (s EndpointSnapshot) healthy() bool {
+	_, found := s.unusable()
+	return found == "" && s.Connection.Status == StatusActive && s.ConnectionStatus == privatelink.ConnectionStatusApproved
+}
+
+// dead reports whether a connection with the status can never be Approved again
+// (assumed for private link services that are not Azure's own).
+func dead(status privatelink.ConnectionStatus) bool {
+	switch status {
+	case privatelink.ConnectionStatusRejected, privatelink.ConnectionStatusDisconnected, privatelink.ConnectionStatusRemoved:
+		return true
+	}
+	return false
+}
+
 // requireUsable returns an error if the endpoint is unusable.
 func (s situation) requireUsable(op string) error {
 	origin, found := s.unusable()

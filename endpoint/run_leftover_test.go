@@ -144,6 +144,7 @@ func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := newWorld(t, settings{})
+					w.spec.PrivateIPAddress = "10.0.0.4" // so that the role passes the preflight
 					if err := w.sim.FailNextAcceptance(w.cluster.ClusterID, "no quota left"); err != nil {
 						t.Fatal(err)
 					}

@@ -86,7 +86,7 @@ func (r *run) look(ctx context.Context) error {
 	err := r.refreshAzure(ctx)
 	problems := []error{serviceErr, err}
 	var state error
-	if err == nil && r.goal.preflight && r.endpoint.Snapshot().ProvisioningState == "" {
+	if err == nil && r.goal.preflight && r.situation().needsNew(r.spec) {
 		problems = append(problems, r.preflight(ctx, serviceErr == nil)...)
 		if serviceErr == nil {
 			state = r.service.Snapshot().usable(opConnect, ActionCreateEndpoint)

@@ -244,3 +244,39 @@ func connectAndDisconnect(t *testing.T, actions []string) (err error) {
 	})
 	return err
 }
+
+// Nothing is deleted for a replacement that could not be registered.
+func TestReplacementIsCheckedFirst(t *testing.T) {
+	t.Parallel()
+	for name, hinder := range map[string]func(*testing.T, *world){
+		"the key may not register": func(t *testing.T, w *world) {
+			spoilt()["disconnected"].spoil(t, w)
+			w.use(t, w.sim, w.sim.AddAPIKey(simulator.RoleProjectViewer, w.sim.Account().ProjectID), policy.RetryOptions{})
+		},
+		"the role may not read the new address": func(t *testing.T, w *world) {
+			w.connect(t)
+			if err := errors.Join(
+				w.sim.DisconnectConnection(w.spec.EndpointID.String()),
+				w.sim.DefineAzureRole("narrow", []string{"*"}, []string{"Microsoft.Network/networkInterfaces/read"}),
+				w.sim.AssignRole(w.sim.Account().SubscriptionID, "narrow"),
+			); err != nil {
+				t.Fatal(err)
+			}
+		},
+	} {
+		for verb, connect := range verbs() {
+			t.Run(name+"/"+verb, func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					w := newWorld(t, settings{})
+					hinder(t, w)
+					w.spec.MaxReplacements = 1
+					before := len(w.sim.Journal())
+					if err := connect(t.Context(), w); !errors.Is(err, endpoint.ErrPermission) || w.writes(before) != 0 {
+						t.Errorf("%v after %v, want ErrPermission and no change", err, w.done(before))
+					}
+				})
+			})
+		}
+	}
+}
