@@ -145,3 +145,14 @@ func TestLastChange(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingSafe(t *testing.T) {
+	t.Parallel()
+	for want, clouds := range map[string][]Origin{
+		"nothing": nil, "azure": {OriginAzure}, "tidbcloud": {OriginTiDBCloud}, "azure, tidbcloud": {OriginAzure, OriginTiDBCloud},
+	} {
+		if got := (Finding{SafeToDelete: clouds}).safe(); got != want {
+			t.Errorf("%v is told as %q, want %q", clouds, got, want)
+		}
+	}
+}

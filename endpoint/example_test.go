@@ -2,9 +2,13 @@ package endpoint_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
+	"log/slog"
+	"os"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
@@ -201,4 +205,81 @@ func ExampleEndpoint_Delete() {
 	// Output:
 	// <nil>
 	// Not registered
+}
+
+// The log of a Connect. The handler leaves out times and the beginnings of IDs, and the function
+// leaves out intermediate states, because they differ from run to run.
+func ExampleLogProgress() {
+	handler := slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{ReplaceAttr: withoutTime})
+	progress := endpoint.LogProgress(slog.New(handler))
+	client, spec := exampleClient(&endpoint.ClientOptions{Progress: func(e endpoint.Event) {
+		if e.State != "Updating" && (e.Step != endpoint.StepActive || e.State != "Pending") {
+			progress(e)
+		}
+	}})
+	if _, err := client.Connect(context.Background(), spec, nil); err != nil {
+		log.Fatal(err)
+	}
+	// Output:
+	// level=INFO msg="private endpoint progress" step=create resource=.../tidb state=creating attempt=1
+	// level=INFO msg="private endpoint progress" step=create resource=.../tidb state=Succeeded attempt=1
+	// level=INFO msg="private endpoint progress" step=accept resource=.../tidb state=Pending attempt=1
+	// level=INFO msg="private endpoint progress" step=active resource=.../tidb state=Active attempt=1
+}
+
+// A remedy tells Go programmers what to call. A program with a page, a bot or a command of its own
+// says what people find there. What they do not find is left out.
+func ExampleTerm() {
+	client, spec := exampleClient(nil)
+	report, err := client.Inspect(context.Background(), spec, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	var failed *endpoint.Error
+	if !errors.As(report.Err(), &failed) {
+		return // the endpoint works
+	}
+	names := map[endpoint.Term]string{endpoint.TermConnect: "the button Connect"}
+	fmt.Println("Go:    ", failed.Remedy)
+	fmt.Println("page:  ", failed.RemedyIn(names))
+	fmt.Println("anyone:", failed.RemedyIn(nil))
+	// Output:
+	// Go:     create it with Client.Connect, or copy the Resource ID from its Properties page again
+	// page:   create it with the button Connect, or copy the Resource ID from its Properties page again
+	// anyone: create it, or copy the Resource ID from its Properties page again
+}
+
+// Somebody created a private endpoint that nobody has accepted. A program leaves the interval at
+// its default of a minute; here it is short.
+func ExampleClient_Audit() {
+	ctx := context.Background()
+	client, spec := exampleClient(nil)
+	if _, err := client.Connect(ctx, spec, nil); err != nil {
+		log.Fatal(err)
+	}
+	service, err := client.Service(ctx, spec.NodeGroup, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	forgotten := spec
+	forgotten.EndpointID.Name = "forgotten"
+	if _, err := service.CreateEndpoint(ctx, forgotten, nil); err != nil {
+		log.Fatal(err)
+	}
+	audit, err := client.Audit(ctx, endpoint.AuditScope{
+		SubscriptionIDs: []string{spec.EndpointID.SubscriptionID},
+		ClusterIDs:      []string{spec.NodeGroup.Cluster},
+	}, &endpoint.AuditOptions{Interval: time.Millisecond})
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, finding := range audit.Findings {
+		fmt.Println(finding.Kind, finding.SafeToDelete)
+		fmt.Println("  " + finding.Remedy)
+	}
+	// Output:
+	// Duplicate [azure]
+	//   delete it with Client.Disconnect: nothing gets through it
+	// NotRegistered [azure]
+	//   if it is needed, accept it with Client.Connect; else delete it with Client.Disconnect: nothing gets through it until it is accepted
 }
