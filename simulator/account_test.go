@@ -2,16 +2,22 @@ package simulator_test
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/google/go-cmp/cmp"
 	"github.com/icholy/digest"
 
@@ -318,5 +324,276 @@ func TestFederationServices(t *testing.T) {
 		if resp, err := client.Do(r); err != nil || resp.StatusCode != 200 {
 			t.Errorf("with the token: %v, %v", resp, err)
 		}
+	}
+}
+
+// digester signs requests itself, without a client library.
+type digester struct {
+	t   *testing.T
+	sim *simulator.Simulator
+	key simulator.APIKey
+}
+
+// get sends a GET for the target and returns the status and the challenge, or nil if
+// there is none.
+func (d *digester) get(target, authorization string) (int, *digest.Challenge) {
+	d.t.Helper()
+	r, err := http.NewRequest("GET", "https://dedicated.tidbapi.com"+target, nil)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	if authorization != "" {
+		r.Header.Set("Authorization", authorization)
+	}
+	resp, err := d.sim.Do(r)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	resp.Body.Close()
+	challenge, err := digest.FindChallenge(resp.Header)
+	if (err == nil) != (resp.StatusCode == http.StatusUnauthorized) {
+		d.t.Fatalf("status %d with the challenge %v, %v", resp.StatusCode, challenge, err)
+	}
+	return resp.StatusCode, challenge
+}
+
+// challenge returns the challenge to an unsigned request.
+func (d *digester) challenge() *digest.Challenge {
+	_, challenge := d.get("/v1beta1/clusters", "")
+	return challenge
+}
+
+// sign returns the header for a GET of the target.
+func (d *digester) sign(challenge *digest.Challenge, target string, count int) string {
+	d.t.Helper()
+	credentials, err := digest.Digest(challenge, digest.Options{
+		Method: "GET", URI: target, Count: count, Cnonce: "0a4f113b", Username: d.key.Public, Password: string(d.key.Private),
+	})
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	return credentials.String()
+}
+
+func TestDigest(t *testing.T) {
+	t.Parallel()
+	const path = "/v1beta1/clusters"
+	with := func(change func(*digest.Challenge)) func(*digester) string {
+		return func(d *digester) string {
+			challenge := d.challenge()
+			change(challenge)
+			return d.sign(challenge, path, 1)
+		}
+	}
+	edit := func(old, new string) func(*digester) string {
+		return func(d *digester) string { return strings.Replace(d.sign(d.challenge(), path, 1), old, new, 1) }
+	}
+	for name, test := range map[string]struct {
+		authorization func(*digester) string
+		status        int
+		stale         bool
+	}{
+		"MD5":                {with(func(*digest.Challenge) {}), 200, false},
+		"SHA-256":            {with(func(c *digest.Challenge) { c.Algorithm = "SHA-256" }), 200, false},
+		"no header":          {func(*digester) string { return "" }, 401, false},
+		"basic":              {func(*digester) string { return "Basic YTpi" }, 401, false},
+		"garbage":            {func(*digester) string { return "Digest =,=" }, 401, false},
+		"unknown key":        {func(d *digester) string { d.key.Public = "nobody"; return d.sign(d.challenge(), path, 1) }, 401, false},
+		"wrong private key":  {func(d *digester) string { d.key.Private = "wrong"; return d.sign(d.challenge(), path, 1) }, 401, false},
+		"other URI":          {func(d *digester) string { return d.sign(d.challenge(), path+"?pageSize=1", 1) }, 401, false},
+		"other realm":        {with(func(c *digest.Challenge) { c.Realm = "elsewhere" }), 401, false},
+		"nonce of one's own": {with(func(c *digest.Challenge) { c.Nonce = strings.Repeat("0", 32) }), 401, true},
+		"no quality":         {edit("qop=auth", "qop=auth-int"), 401, false},
+		"other algorithm":    {edit("algorithm=MD5", "algorithm=MD5-sess"), 401, false},
+		"count of nothing":   {edit("nc=00000001", "nc=00000000"), 401, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sim := simulator.ForTest(t, nil)
+			d := &digester{t, sim, sim.Account().APIKey}
+			status, challenge := d.get(path, test.authorization(d))
+			if status != test.status || challenge != nil && challenge.Stale != test.stale {
+				t.Errorf("status %d, challenge %v, want %d and stale=%v", status, challenge, test.status, test.stale)
+			}
+		})
+	}
+}
+
+// Programs send in parallel, so the counts of a nonce arrive in any order. Each count
+// is valid for one request, and a nonce for a limited time.
+func TestDigestNonces(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const path = "/v1beta1/clusters"
+		sim := simulator.ForTest(t, nil)
+		d := &digester{t, sim, sim.Account().APIKey}
+		challenge := d.challenge()
+		for _, step := range []struct{ count, status int }{{3, 200}, {1, 200}, {2, 200}, {3, 401}, {1, 401}, {900, 200}, {1 << 30, 401}} {
+			status, fresh := d.get(path, d.sign(challenge, path, step.count))
+			if status != step.status {
+				t.Errorf("count %d: status %d, want %d", step.count, status, step.status)
+			}
+			if fresh != nil && (fresh.Nonce == challenge.Nonce || !fresh.Stale) {
+				t.Errorf("count %d: challenge %v, want a fresh nonce that is marked stale", step.count, fresh)
+			}
+		}
+		if one, other := d.challenge(), d.challenge(); one.Nonce == other.Nonce {
+			t.Errorf("the nonce %s was handed out twice", one.Nonce)
+		}
+		time.Sleep(11 * time.Minute)
+		status, fresh := d.get(path, d.sign(challenge, path, 4))
+		if status != 401 || !fresh.Stale {
+			t.Errorf("old nonce: status %d, challenge %v, want a stale one", status, fresh)
+		}
+		if status, _ := d.get(path, d.sign(fresh, path, 1)); status != 200 {
+			t.Errorf("its successor: status %d", status)
+		}
+	})
+}
+
+const (
+	podToken         = "e30.eyJpc3MiOiJodHRwczovL29pZGMuZXhhbXBsZS5jb20iLCJzdWIiOiJzeXN0ZW06c2VydmljZWFjY291bnQ6YTpiIn0.c2lnbmVk"
+	managementScope  = "https://management.azure.com/.default"
+	machineTokenPath = "/metadata/identity/oauth2/token"
+)
+
+// opens fails the test unless a token lists the account's subscription.
+func opens(t *testing.T, sim *simulator.Simulator, token string) {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://management.azure.com/subscriptions/"+sim.Account().SubscriptionID+"?api-version=2022-12-01", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Authorization", "Bearer "+token)
+	if resp, err := sim.Do(r); err != nil || resp.StatusCode != http.StatusOK {
+		t.Errorf("with the token: %v, %v", resp, err)
+	}
+}
+
+// TestWorkloadIdentity signs in as a program in a pod does, with the token of its service account.
+func TestWorkloadIdentity(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ token, refusal string }{
+		"a pod's token":   {podToken + "\n", ""},
+		"an empty file":   {"", "AADSTS7000218"},
+		"no token":        {"secret", "AADSTS50027"},
+		"without subject": {"e30.e30.c2ln", "AADSTS50027"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sim := simulator.ForTest(t, nil)
+			file := filepath.Join(t.TempDir(), "token")
+			if err := os.WriteFile(file, []byte(test.token), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			credential, err := azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{
+				ClientOptions: azcore.ClientOptions{Transport: sim}, TenantID: sim.Account().TenantID, ClientID: sim.Account().ClientID, TokenFilePath: file,
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			token, err := credential.GetToken(t.Context(), policy.TokenRequestOptions{Scopes: []string{managementScope}})
+			switch {
+			case test.refusal != "" && (err == nil || !strings.Contains(err.Error(), test.refusal)):
+				t.Errorf("%v, want %s", err, test.refusal)
+			case test.refusal == "" && err != nil:
+				t.Error(err)
+			case test.refusal == "":
+				opens(t, sim, token.Token)
+			}
+		})
+	}
+}
+
+// TestSignedAssertion: a certificate is refused for what it is, and not as a wrong secret.
+func TestSignedAssertion(t *testing.T) {
+	t.Parallel()
+	sim := simulator.ForTest(t, nil)
+	account := sim.Account()
+	claims, err := json.Marshal(map[string]string{"iss": account.ClientID, "sub": account.ClientID})
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp, err := (&http.Client{Transport: sim}).PostForm("https://login.microsoftonline.com/"+account.TenantID+"/oauth2/v2.0/token", url.Values{
+		"grant_type": {"client_credentials"}, "client_id": {account.ClientID}, "scope": {managementScope},
+		"client_assertion_type": {"urn:ietf:params:oauth:client-assertion-type:jwt-bearer"}, "client_assertion": {"e30." + base64.RawURLEncoding.EncodeToString(claims) + ".c2ln"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var failure struct {
+		Text string `json:"error_description"`
+	}
+	if err := json.NewDecoder(resp.Body).Decode(&failure); err != nil || resp.StatusCode != http.StatusUnauthorized || !strings.Contains(failure.Text, "certificate") {
+		t.Errorf("%d %q, %v, want a refusal that names the certificate", resp.StatusCode, failure.Text, err)
+	}
+}
+
+// TestManagedIdentity signs in as a program on a virtual machine does.
+func TestManagedIdentity(t *testing.T) {
+	t.Parallel()
+	sim := simulator.ForTest(t, nil)
+	for name, test := range map[string]struct {
+		id azidentity.ManagedIDKind
+		ok bool
+	}{
+		"system-assigned": {nil, true},
+		"user-assigned":   {azidentity.ClientID(sim.Account().ClientID), true},
+		"of somebody":     {azidentity.ClientID("00000000-0000-0000-0000-000000000001"), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			credential, err := azidentity.NewManagedIdentityCredential(&azidentity.ManagedIdentityCredentialOptions{ClientOptions: azcore.ClientOptions{Transport: sim}, ID: test.id})
+			if err != nil {
+				t.Fatal(err)
+			}
+			token, err := credential.GetToken(t.Context(), policy.TokenRequestOptions{Scopes: []string{managementScope}})
+			if (err == nil) != test.ok {
+				t.Fatalf("%v, want ok: %t", err, test.ok)
+			}
+			if test.ok {
+				opens(t, sim, token.Token)
+			}
+		})
+	}
+}
+
+// TestAppService: from another process a managed identity is one of an App Service, whose header
+// is a secret.
+func TestAppService(t *testing.T) {
+	t.Parallel()
+	sim := simulator.ForTest(t, nil)
+	for name, test := range map[string]struct {
+		header, value, query string
+		status               int
+	}{
+		"its secret":        {"X-IDENTITY-HEADER", string(sim.Account().ClientSecret), "?resource=https://management.azure.com", http.StatusOK},
+		"another":           {"X-IDENTITY-HEADER", "secret", "?resource=https://management.azure.com", http.StatusBadRequest},
+		"a virtual machine": {"Metadata", "true", "?resource=https://management.azure.com", http.StatusBadRequest},
+		"no header":         {"Accept", "*/*", "?resource=https://management.azure.com", http.StatusBadRequest},
+		"no resource":       {"X-IDENTITY-HEADER", string(sim.Account().ClientSecret), "", http.StatusBadRequest},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://127.0.0.1:8443"+machineTokenPath+test.query, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Header.Set(test.header, test.value)
+			resp, err := sim.Do(r)
+			if err != nil || resp.StatusCode != test.status {
+				t.Fatalf("%v, %v, want %d", resp, err, test.status)
+			}
+			var token struct {
+				Value   string `json:"access_token"`
+				Seconds string `json:"expires_in"`
+			}
+			if err := json.NewDecoder(resp.Body).Decode(&token); err != nil || (token.Seconds == "3600") != (test.status == http.StatusOK) {
+				t.Fatalf("%+v, %v", token, err)
+			}
+			if test.status == http.StatusOK {
+				opens(t, sim, token.Value)
+			}
+		})
 	}
 }

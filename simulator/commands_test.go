@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
 // TestCommandTable checks the names and arguments of the commands, because saved worlds
@@ -51,44 +52,44 @@ func TestCommandTable(t *testing.T) {
 
 func TestAssignRole(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
-	group := "/subscriptions/" + w.sim.Account().SubscriptionID + "/resourceGroups/network"
+	w := simtest.New(t, simulator.Durations{})
+	group := "/subscriptions/" + w.Sim.Account().SubscriptionID + "/resourceGroups/network"
 	for _, test := range []struct {
 		role simulator.AzureRole
 		want int
 	}{{"Reader", 403}, {"", 403}, {"Contributor", 200}, {"Owner", 200}} {
-		if err := w.sim.AssignRole(w.sim.Account().SubscriptionID, test.role); err != nil {
+		if err := w.Sim.AssignRole(w.Sim.Account().SubscriptionID, test.role); err != nil {
 			t.Fatal(err)
 		}
-		if status, body, _ := w.arm("PUT", group, `{"location":"eastus2"}`); status != test.want {
+		if status, body, _ := w.ARM("PUT", group, `{"location":"eastus2"}`); status != test.want {
 			t.Errorf("PUT with the role %q: %d %v, want %d", test.role, status, body, test.want)
 		}
 	}
-	provider := strings.Split(w.cluster.ServiceID, "/")[2]
+	provider := strings.Split(w.Cluster.ServiceID, "/")[2]
 	var wrong *simulator.CommandError
-	if err := w.sim.AssignRole(provider, "Owner"); !errors.As(err, &wrong) || wrong.Status != http.StatusNotFound {
+	if err := w.Sim.AssignRole(provider, "Owner"); !errors.As(err, &wrong) || wrong.Status != http.StatusNotFound {
 		t.Errorf("a role in TiDB Cloud's own subscription: %v, want an error with status 404", err)
 	}
 }
 
 func TestExpireAllCredentials(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
-	w.must("GET", w.net+"/virtualNetworks/vnet", "")
-	w.sim.ExpireCredentials()
-	if status, body, _ := w.arm("GET", w.net+"/virtualNetworks/vnet", ""); status != 401 || code(body) != "ExpiredAuthenticationToken" {
+	w := simtest.New(t, simulator.Durations{})
+	w.Must("GET", w.Net+"/virtualNetworks/vnet", "")
+	w.Sim.ExpireCredentials()
+	if status, body, _ := w.ARM("GET", w.Net+"/virtualNetworks/vnet", ""); status != 401 || simtest.Code(body) != "ExpiredAuthenticationToken" {
 		t.Errorf("with a token of before: %d %v, want 401 ExpiredAuthenticationToken", status, body)
 	}
-	w.signIn()
-	w.must("GET", w.net+"/virtualNetworks/vnet", "")
+	w.SignIn()
+	w.Must("GET", w.Net+"/virtualNetworks/vnet", "")
 }
 
 // TestFaultsAreBounded checks that 1,000 faults may be in force, without those that
 // have fired as often as they should, and that 1,000 failures may be pending.
 func TestFaultsAreBounded(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
-	sim := w.sim
+	w := simtest.New(t, simulator.Durations{})
+	sim := w.Sim
 	refused := func(err error) bool {
 		var wrong *simulator.CommandError
 		return errors.As(err, &wrong) && wrong.Status == http.StatusConflict && strings.Contains(wrong.Remedy, "ClearFaults")
@@ -104,7 +105,7 @@ func TestFaultsAreBounded(t *testing.T) {
 	if err := inject("one more"); !refused(err) {
 		t.Errorf("fault 1001: %v, want a conflict", err)
 	}
-	if status, _, _ := w.arm("GET", w.net+"/virtualNetworks/vnet", ""); status != 503 {
+	if status, _, _ := w.ARM("GET", w.Net+"/virtualNetworks/vnet", ""); status != 503 {
 		t.Errorf("a call: %d, want the first fault", status)
 	}
 	if err := inject("in the place of the first"); err != nil {
@@ -120,20 +121,20 @@ func TestFaultsAreBounded(t *testing.T) {
 	sim.ClearFaults()
 
 	for i := range 1000 {
-		if err := sim.FailNextOperation(fmt.Sprintf("%s/privateEndpoints/pe%d", w.net, i), ""); err != nil {
+		if err := sim.FailNextOperation(fmt.Sprintf("%s/privateEndpoints/pe%d", w.Net, i), ""); err != nil {
 			t.Fatalf("failure %d: %v", i+1, err)
 		}
 	}
-	if err := sim.FailNextAcceptance(w.cluster.ClusterID, ""); !refused(err) {
+	if err := sim.FailNextAcceptance(w.Cluster.ClusterID, ""); !refused(err) {
 		t.Errorf("failure 1001: %v, want a conflict", err)
 	}
-	if err := sim.FailNextOperation(w.net+"/privateEndpoints/pe7", "another message"); err != nil {
+	if err := sim.FailNextOperation(w.Net+"/privateEndpoints/pe7", "another message"); err != nil {
 		t.Errorf("another message for a failure that is pending: %v", err)
 	}
 	if err := sim.RemoveFaultByID(sim.PendingFailures()[0].ID); err != nil {
 		t.Fatal(err)
 	}
-	if err := sim.FailNextAcceptance(w.cluster.ClusterID, ""); err != nil {
+	if err := sim.FailNextAcceptance(w.Cluster.ClusterID, ""); err != nil {
 		t.Errorf("in the place of one that was taken back: %v", err)
 	}
 	sim.ClearFaults()
@@ -145,24 +146,24 @@ func TestFaultsAreBounded(t *testing.T) {
 // A failure that was removed does not happen, and the others do.
 func TestRemoveFaultByID(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
+	w := simtest.New(t, simulator.Durations{})
 	for _, name := range []string{"one", "two"} {
-		if err := w.sim.FailNextOperation(w.net+"/privateEndpoints/"+name, "no capacity"); err != nil {
+		if err := w.Sim.FailNextOperation(w.Net+"/privateEndpoints/"+name, "no capacity"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	id := w.sim.PendingFailures()[0].ID
-	if err := w.sim.RemoveFaultByID(id); err != nil {
+	id := w.Sim.PendingFailures()[0].ID
+	if err := w.Sim.RemoveFaultByID(id); err != nil {
 		t.Fatal(err)
 	}
 	var wrong *simulator.CommandError
-	if err := w.sim.RemoveFaultByID(id); !errors.As(err, &wrong) || wrong.Status != http.StatusNotFound {
+	if err := w.Sim.RemoveFaultByID(id); !errors.As(err, &wrong) || wrong.Status != http.StatusNotFound {
 		t.Errorf("a second time: %v, want an error with status 404", err)
 	}
 	for name, want := range map[string]string{"one": "Succeeded", "two": "Failed"} {
-		w.putEndpoint(name, w.cluster.ServiceID)
-		w.sim.Advance(time.Minute)
-		if got := w.must("GET", w.net+"/privateEndpoints/"+name, "")["properties"].(map[string]any)["provisioningState"]; got != want {
+		w.PutEndpoint(name, w.Cluster.ServiceID)
+		w.Sim.Advance(time.Minute)
+		if got := w.Must("GET", w.Net+"/privateEndpoints/"+name, "")["properties"].(map[string]any)["provisioningState"]; got != want {
 			t.Errorf("endpoint %s is %v, want %s", name, got, want)
 		}
 	}
@@ -203,12 +204,12 @@ func TestReadLagNeedsARecord(t *testing.T) {
 func TestAdoptedReadsWhileReadsLag(t *testing.T) {
 	t.Parallel()
 	old := simulator.New(&simulator.Options{Clock: simulator.Manual(), Seed: 1})
-	w := raceWorldOf(t, &simulator.Options{Seed: 2, ReadLag: simulator.ReadLag{Azure: time.Hour, Steady: true}})
-	w.sim.Advance(2 * time.Hour)
-	w.sim.Adopt(old)
-	w.token = bearer(t, old)
-	w.sim.Adopt(old) // for the token
-	w.must("GET", w.net+"/virtualNetworks/vnet", "")
+	w := simtest.With(t, &simulator.Options{Seed: 2, ReadLag: simulator.ReadLag{Azure: time.Hour, Steady: true}})
+	w.Sim.Advance(2 * time.Hour)
+	w.Sim.Adopt(old)
+	w.Token = simtest.Bearer(t, old)
+	w.Sim.Adopt(old) // for the token
+	w.Must("GET", w.Net+"/virtualNetworks/vnet", "")
 }
 
 // FuzzApply checks that a command with any arguments either is refused and leaves no

@@ -198,3 +198,66 @@ func ExampleSimulator_AddAPIKey() {
 	fmt.Println(errors.Is(err, tidbcloud.ErrPermission))
 	// Output: true
 }
+
+// A program that deletes endpoints meets a lock on their resource group, and a role that may
+// not delete them.
+func ExampleSimulator_AddLock() {
+	sim := simulator.New(nil)
+	group := sim.AddResourceGroup("network", "eastus2")
+	options := &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}
+	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	remove := func() string {
+		_, err := client.BeginDelete(context.Background(), "network", "pe", nil)
+		var failure *azcore.ResponseError
+		if errors.As(err, &failure) {
+			return fmt.Sprint(failure.StatusCode, " ", failure.ErrorCode)
+		}
+		return fmt.Sprint(err)
+	}
+	lock, err := sim.AddLock(group, simulator.LockLevelCanNotDelete)
+	fmt.Println(remove(), err)
+	fmt.Println(sim.RemoveLock(lock), remove())
+	fmt.Println(sim.AssignRole(sim.Account().SubscriptionID, simulator.AzureRolePrivateEndpointDeployer), remove())
+	// Output:
+	// 409 ScopeLocked <nil>
+	// <nil> <nil>
+	// <nil> 403 AuthorizationFailed
+}
+
+// A program that has just created an endpoint must not take one 404 for its end.
+func ExampleSimulator_SetReadLag() {
+	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Record: true})
+	cluster, subnet := sim.AddCluster(simulator.Cluster{}), sim.AddVirtualNetwork(simulator.VirtualNetwork{})
+	options := &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}
+	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	if err := sim.SetReadLag(simulator.ReadLag{Azure: 20 * time.Second, Steady: true}); err != nil {
+		fmt.Println(err)
+		return
+	}
+	ctx := context.Background()
+	if _, err := client.BeginCreateOrUpdate(ctx, "network", "pe", manualEndpoint(subnet, cluster.ServiceID), nil); err != nil {
+		fmt.Println(err)
+		return
+	}
+	var failure *azcore.ResponseError
+	_, err = client.Get(ctx, "network", "pe", nil)
+	fmt.Println("at once:", errors.As(err, &failure) && failure.StatusCode == 404)
+	sim.Advance(20 * time.Second)
+	got, err := client.Get(ctx, "network", "pe", nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	fmt.Println("later:", *got.Properties.ProvisioningState)
+	// Output:
+	// at once: true
+	// later: Updating
+}

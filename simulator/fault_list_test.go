@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
 // spy is a test whose failures are recorded.
@@ -30,44 +31,46 @@ func (s *spy) Cleanup(f func())          { s.cleanup = append(s.cleanup, f) }
 func TestForTestReportsWhatNeverFired(t *testing.T) {
 	t.Parallel()
 	const cluster, endpoint = "FailNextAcceptance on cluster", "/providers/microsoft.network/privateendpoints/pe with"
-	inject := func(f simulator.Fault) func(w *raceWorld) error {
-		return func(w *raceWorld) error { return w.sim.InjectFault(f) }
+	inject := func(f simulator.Fault) func(w *simtest.World) error {
+		return func(w *simtest.World) error { return w.Sim.InjectFault(f) }
 	}
-	acceptance := func(w *raceWorld) error { return w.sim.FailNextAcceptance(w.cluster.ClusterID, "no ip") }
-	operation := func(w *raceWorld) error { return w.sim.FailNextOperation(w.net+"/privateEndpoints/pe", "no capacity") }
-	flow := func(w *raceWorld) {
-		w.putEndpoint("pe", w.cluster.ServiceID)
-		w.sim.Advance(time.Minute)
-		w.tidb("POST", "privateEndpointConnections", `{"endpointId":"`+w.net+`/privateEndpoints/pe"}`)
+	acceptance := func(w *simtest.World) error { return w.Sim.FailNextAcceptance(w.Cluster.ClusterID, "no ip") }
+	operation := func(w *simtest.World) error {
+		return w.Sim.FailNextOperation(w.Net+"/privateEndpoints/pe", "no capacity")
+	}
+	flow := func(w *simtest.World) {
+		w.PutEndpoint("pe", w.Cluster.ServiceID)
+		w.Sim.Advance(time.Minute)
+		w.TiDB("POST", "privateEndpointConnections", `{"endpointId":"`+w.Net+`/privateEndpoints/pe"}`)
 	}
 	for _, test := range []struct {
 		name string
-		do   func(w *raceWorld) error
-		then func(w *raceWorld)
+		do   func(w *simtest.World) error
+		then func(w *simtest.World)
 		want string // of the error; "" is none
 	}{
-		{"no fault", func(*raceWorld) error { return nil }, flow, ""},
+		{"no fault", func(*simtest.World) error { return nil }, flow, ""},
 		{"never met", inject(simulator.Fault{Kind: simulator.FaultKindRefuse, Status: 503, Method: "DELETE", Path: "privateEndpoints/*"}), flow, "fault refuse DELETE privateEndpoints/* with 503: 0 calls matched"},
 		{"skipped too many", inject(simulator.Fault{Kind: simulator.FaultKindLoseReply, Path: "privateEndpoints/*", Skip: 5, Times: 2}), flow, "fault lose-reply any privateEndpoints/*, after 5 calls, 2 times: 1 calls matched"},
 		{"delayed never", inject(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "x", Delay: time.Minute, Times: -1}), flow, "fault delay-reply any x by 1m0s, from then on: 0 calls"},
 		{"may miss", inject(simulator.Fault{Kind: simulator.FaultKindLoseReply, Path: "nowhere", MayMiss: true}), flow, ""},
-		{"fired once of twice", inject(simulator.Fault{Kind: simulator.FaultKindRefuse, Status: 503, Path: "privateEndpoints/*", Times: 2}), func(w *raceWorld) { w.arm("DELETE", w.net+"/privateEndpoints/pe", "") }, ""},
-		{"acceptance", acceptance, func(*raceWorld) {}, cluster},
+		{"fired once of twice", inject(simulator.Fault{Kind: simulator.FaultKindRefuse, Status: 503, Path: "privateEndpoints/*", Times: 2}), func(w *simtest.World) { w.ARM("DELETE", w.Net+"/privateEndpoints/pe", "") }, ""},
+		{"acceptance", acceptance, func(*simtest.World) {}, cluster},
 		{"acceptance met", acceptance, flow, ""},
-		{"operation", operation, func(*raceWorld) {}, endpoint},
-		{"operation met", operation, func(w *raceWorld) { w.putEndpoint("pe", w.cluster.ServiceID) }, ""},
-		{"operation on another", operation, func(w *raceWorld) { w.putEndpoint("other", w.cluster.ServiceID) }, endpoint},
-		{"cleared", func(w *raceWorld) error {
+		{"operation", operation, func(*simtest.World) {}, endpoint},
+		{"operation met", operation, func(w *simtest.World) { w.PutEndpoint("pe", w.Cluster.ServiceID) }, ""},
+		{"operation on another", operation, func(w *simtest.World) { w.PutEndpoint("other", w.Cluster.ServiceID) }, endpoint},
+		{"cleared", func(w *simtest.World) error {
 			return errors.Join(inject(simulator.Fault{Kind: simulator.FaultKindLoseReply, Path: "nowhere"})(w), acceptance(w), operation(w))
-		}, func(w *raceWorld) { w.sim.ClearFaults(); flow(w) }, ""},
+		}, func(w *simtest.World) { w.Sim.ClearFaults(); flow(w) }, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			spy := &spy{}
-			w := &raceWorld{t: t, sim: simulator.ForTest(spy, &simulator.Options{Clock: simulator.Manual()})}
-			w.cluster, w.subnet = w.sim.AddCluster(simulator.Cluster{}), w.sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-			w.net, _, _ = strings.Cut(w.subnet, "/virtualNetworks/")
-			w.signIn()
+			w := &simtest.World{T: t, Sim: simulator.ForTest(spy, &simulator.Options{Clock: simulator.Manual()})}
+			w.Cluster, w.Subnet = w.Sim.AddCluster(simulator.Cluster{}), w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{})
+			w.Net, _, _ = strings.Cut(w.Subnet, "/virtualNetworks/")
+			w.SignIn()
 			if err := test.do(w); err != nil {
 				t.Fatal(err)
 			}
@@ -117,13 +120,13 @@ func TestFaultsAreListedAndRemoved(t *testing.T) {
 // A failure that was removed does not return with a saved world.
 func TestClearedFailuresAreSaved(t *testing.T) {
 	t.Parallel()
-	w := raceWorldOf(t, &simulator.Options{Record: true})
-	if err := w.sim.FailNextOperation(w.net+"/privateEndpoints/pe", "no capacity"); err != nil {
+	w := simtest.With(t, &simulator.Options{Record: true})
+	if err := w.Sim.FailNextOperation(w.Net+"/privateEndpoints/pe", "no capacity"); err != nil {
 		t.Fatal(err)
 	}
-	w.sim.ClearFaults()
+	w.Sim.ClearFaults()
 	var file bytes.Buffer
-	if err := w.sim.Save(&file); err != nil {
+	if err := w.Sim.Save(&file); err != nil {
 		t.Fatal(err)
 	}
 	loaded, err := simulator.Load(&file, nil)

@@ -2,18 +2,23 @@ package simulator_test
 
 import (
 	"bufio"
+	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -394,4 +399,190 @@ func TestControlFromElsewhere(t *testing.T) {
 			t.Errorf("%s: %d %s, want %d", name, w.Code, w.Body, test.want)
 		}
 	}
+}
+
+// pipes is a network without sockets, on which the time of a synctest bubble passes.
+type pipes struct {
+	far    chan net.Conn
+	closed chan struct{}
+	once   sync.Once
+}
+
+func (p *pipes) Accept() (net.Conn, error) {
+	select {
+	case conn := <-p.far:
+		return conn, nil
+	case <-p.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (p *pipes) Close() error   { p.once.Do(func() { close(p.closed) }); return nil }
+func (p *pipes) Addr() net.Addr { return &net.UnixAddr{Name: "pipes"} }
+
+func (p *pipes) Dial(context.Context, string, string) (net.Conn, error) {
+	near, far := net.Pipe()
+	p.far <- far
+	return near, nil
+}
+
+// TestHTTPServerInABubble serves the simulator to a client that has to speak HTTP. Time passes for
+// both at once. From Go 1.27 on, httptest.NewTestServer(t, sim) is the server and its network.
+func TestHTTPServerInABubble(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sim, network := simulator.New(nil), &pipes{far: make(chan net.Conn), closed: make(chan struct{})}
+		server := &http.Server{Handler: sim}
+		go func() { _ = server.Serve(network) }() // until it is closed
+		defer func() { _ = server.Close() }()
+		transport := &http.Transport{DialContext: network.Dial}
+		defer transport.CloseIdleConnections()
+
+		before := sim.Now()
+		time.Sleep(5 * time.Minute)
+		resp, err := (&http.Client{Transport: transport}).Get("http://simulator/metadata/endpoints?api-version=2022-09-01")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = resp.Body.Close()
+		if passed := sim.Now().Sub(before); resp.StatusCode != http.StatusOK || passed != 5*time.Minute {
+			t.Errorf("status %d after %s, want 200 after 5m", resp.StatusCode, passed)
+		}
+	})
+}
+
+// TestSimulatedBy: every reply is marked as simulated, whatever it is and whichever door it
+// comes through; what the simulator keeps of it is not.
+func TestSimulatedBy(t *testing.T) {
+	t.Parallel()
+	sim := simulator.New(&simulator.Options{Clock: simulator.Speed(10_000), Record: true})
+	doors := map[string]struct {
+		client *http.Client
+		url    string
+	}{"in the process": {&http.Client{Transport: sim}, "https://management.azure.com"}}
+	for name, handler := range map[string]http.Handler{"handler": sim, "handler with the page": sim.Handler(&simulator.HandlerOptions{Page: true})} {
+		server := httptest.NewTLSServer(handler)
+		t.Cleanup(server.Close)
+		doors[name] = struct {
+			client *http.Client
+			url    string
+		}{server.Client(), server.URL}
+	}
+	for name, door := range doors {
+		for _, request := range []struct {
+			method, path string
+			fault        simulator.Fault
+		}{
+			{method: "GET", path: "/metadata/endpoints?api-version=2022-09-01"},
+			{method: "GET", path: "/subscriptions?api-version=2022-12-01"},
+			{method: "GET", path: "/common/discovery/instance"},
+			{method: "POST", path: "/tenant/oauth2/v2.0/token"},
+			{method: "GET", path: "/v1beta1/clusters"},
+			{method: "GET", path: "/nowhere"},
+			{method: "HEAD", path: "/subscriptions?api-version=2022-12-01"},
+			{method: "GET", path: "/subscriptions", fault: simulator.Fault{Kind: simulator.FaultKindRefuse, Status: 500}},
+			{method: "GET", path: "/v1beta1/clusters", fault: simulator.Fault{Kind: simulator.FaultKindRefuse, Status: 429, Body: "slow down", RetryAfter: time.Second}},
+			{method: "GET", path: "/subscriptions", fault: simulator.Fault{Kind: simulator.FaultKindGarble}},
+			{method: "GET", path: "/subscriptions", fault: simulator.Fault{Kind: simulator.FaultKindTruncate}},
+			{method: "GET", path: "/subscriptions", fault: simulator.Fault{Kind: simulator.FaultKindDelayReply, Delay: time.Second}},
+		} {
+			if request.fault.Kind != "" {
+				if err := sim.InjectFault(request.fault); err != nil {
+					t.Fatal(err)
+				}
+			}
+			r, err := http.NewRequestWithContext(t.Context(), request.method, door.url+request.path, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			resp, err := door.client.Do(r)
+			if err != nil {
+				t.Fatalf("%s: %+v: %v", name, request, err)
+			}
+			_, _ = io.Copy(io.Discard, resp.Body) // a truncated one ends with an error
+			_ = resp.Body.Close()
+			if got := resp.Header.Values("Simulated-By"); len(got) != 1 || got[0] == "" {
+				t.Errorf("%s: %s %s %s: %d is marked with %q", name, request.method, request.path, request.fault.Kind, resp.StatusCode, got)
+			}
+		}
+	}
+	var kept strings.Builder
+	if err := sim.Journal().WriteHAR(&kept); err != nil {
+		t.Fatal(err)
+	}
+	if err := sim.Save(&kept); err != nil {
+		t.Fatal(err)
+	}
+	if text := kept.String(); !strings.Contains(text, "Content-Type") || strings.Contains(strings.ToLower(text), "simulated-by") {
+		t.Errorf("the mark is in the HAR or in the saved world, or they have no headers")
+	}
+}
+
+// FuzzHandler sends arbitrary calls to a world with resources and checks that every
+// reply is well-formed JSON or empty, and that the world still answers.
+func FuzzHandler(f *testing.F) {
+	const group = "/subscriptions/$S/resourceGroups/network"
+	for _, seed := range []struct{ method, target, header, body string }{
+		{"GET", "/", "", ""},
+		{"PUT", group + "/providers/Microsoft.Network/privateEndpoints/pe?api-version=2025-09-01", "", `{"location":"eastus2","properties":{"subnet":{"id":"$SUBNET"},"manualPrivateLinkServiceConnections":[{"name":"c","properties":{"privateLinkServiceId":"$PLS"}}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/virtualNetworks/v?api-version=2025-09-01", `W/"x"`, `{"location":"eastus2","properties":{"addressSpace":{"addressPrefixes":["::/0","10.0.0.0/32"]},"subnets":[{"name":"a","properties":{"addressPrefix":"10.0.0.0/31"}}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/networkInterfaces/n?api-version=2025-09-01", "", `{"location":"eastus2","properties":{"ipConfigurations":[{"name":"a","properties":{"subnet":{"id":"$SUBNET"}}}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/privateLinkServices/p?api-version=2025-09-01", "", `{"location":"eastus2","properties":{"ipConfigurations":[{"name":"a","properties":{"subnet":{"id":"$SUBNET"}}}],"loadBalancerFrontendIpConfigurations":[{"id":"x"}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/publicIPAddresses/ip?api-version=2025-09-01", "", `{"location":"eastus2","sku":{"name":"Standard"},"properties":{"publicIPAllocationMethod":"Static"}}`},
+		{"PUT", group + "/providers/Microsoft.Network/loadBalancers/lb?api-version=2025-09-01", "", `{"location":"eastus2","properties":{"frontendIPConfigurations":[{"name":"f","properties":{"subnet":{"id":"$SUBNET"}}}],"probes":[{"name":"p"}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/privateDnsZones/a.example.com?api-version=2024-06-01", "", `{"location":"global"}`},
+		{"GET", group + "/providers/Microsoft.Network/privateDnsOperationStatuses/bm9uZQ==?api-version=2024-06-01", "", ``},
+		{"GET", group + "/resources?api-version=2022-09-01&$filter=name%20eq%20%27a%27", "", ``},
+		{"DELETE", group + "?api-version=2025-09-01", "*", ""},
+		{"PUT", group + "/providers/Microsoft.Storage/storageAccounts/data1?api-version=2024-01-01", "", `{"location":"eastus2","kind":"StorageV2","sku":{"name":"Standard_LRS"}}`},
+		{"PUT", group + "/providers/Microsoft.Network/applicationSecurityGroups/apps?api-version=2025-09-01", "", `{"location":"eastus2"}`},
+		{"PUT", group + "/providers/Microsoft.Network/privateDnsZones/a.example.com/A/@?api-version=2024-06-01", "", `{"properties":{"ttl":1,"aRecords":[{"ipv4Address":"10.0.0.1"}]}}`},
+		{"PUT", group + "/providers/Microsoft.Network/virtualNetworks/vnet/subnets/d?api-version=2025-09-01", "", `{"properties":{"addressPrefixes":["10.0.0.0/24"],"delegations":[{"name":"a"}]}}`},
+		{"POST", "/subscriptions/$S/providers/Microsoft.Network/unregister?api-version=2022-09-01", "", ""},
+		{"GET", "/tenants?api-version=2022-09-01", "", ""},
+		{"GET", "/v1beta1/projects?pageToken=b2Zmc2V0OjA", "", ""},
+		{"HEAD", "/subscriptions/$S/resourcegroups/\u0130?api-version=2025-09-01", "", ""},
+		{"GET", "/subscriptions//resourceGroups//providers///?api-version=%zz", "", ""},
+		{"GET", "/v1beta1/clusters/$C/tidbNodeGroups/$G/privateEndpointConnections?pageSize=9999999999999999999&skip=1", "Digest username=\"a\"", ""},
+		{"POST", "/v1beta1/clusters/$C/tidbNodeGroups/$G/privateEndpointConnections?validateOnly=true", "", `{"endpointId":"/subscriptions/a/resourceGroups/b/providers/Microsoft.Network/privateEndpoints/c"}`},
+		{"POST", "/t/oauth2/v2.0/token", "", "grant_type=client_credentials&client_id=%"},
+		{"GET", "/common/discovery/instance", "", ""},
+	} {
+		f.Add(seed.method, seed.target, seed.header, seed.body)
+	}
+	f.Fuzz(func(t *testing.T, method, target, header, body string) {
+		sim := simulator.New(&simulator.Options{Clock: simulator.Manual()})
+		cluster := sim.AddCluster(simulator.Cluster{})
+		names := strings.NewReplacer("$SUBNET", sim.AddVirtualNetwork(simulator.VirtualNetwork{}), "$S", sim.Account().SubscriptionID,
+			"$PLS", cluster.ServiceID, "$C", cluster.ClusterID, "$G", cluster.NodeGroupID)
+		token, err := sim.Credential().GetToken(context.Background(), policy.TokenRequestOptions{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := http.NewRequest(method, "https://example.com"+names.Replace(target), strings.NewReader(names.Replace(body)))
+		if err != nil {
+			t.Skip("not a request that a server would see")
+		}
+		r.Header.Set("If-Match", header)
+		r.Header.Set("Authorization", "Bearer "+token.Token)
+		if strings.HasPrefix(header, "Digest") {
+			r.Header.Set("Authorization", header)
+		}
+		for range 2 {
+			w := httptest.NewRecorder()
+			r.Body = io.NopCloser(strings.NewReader(names.Replace(body)))
+			sim.ServeHTTP(w, r)
+			if reply := w.Body.Bytes(); len(reply) > 0 && !json.Valid(reply) {
+				t.Errorf("%s %s: %d %q is not JSON", method, target, w.Code, reply)
+			}
+			if w.Code < 200 || w.Code > 599 {
+				t.Errorf("%s %s: status %d", method, target, w.Code)
+			}
+			sim.Advance(time.Hour)
+			_ = sim.Snapshot()
+		}
+		if bytes.Contains([]byte(sim.Journal().String()), []byte(sim.Account().APIKey.Private)) {
+			t.Error("the journal holds a secret")
+		}
+	})
 }

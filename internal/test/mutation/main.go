@@ -23,14 +23,14 @@ import (
 var testers = map[string][]string{
 	"simulator/internal/kernel":          {"simulator/internal/kernel", "simulator"},
 	"simulator/internal/entra":           {"simulator"},
-	"simulator/internal/arm":             {"simulator/internal/arm", "simulator/internal/world", "simulator"},
+	"simulator/internal/arm":             {"simulator/internal/arm", "simulator/internal/arm/network", "simulator/internal/world", "simulator"},
 	"simulator/internal/arm/traffic":     {"simulator/internal/arm/network", "simulator"},
 	"simulator/internal/arm/publicip":    {"simulator/internal/arm/publicip", "simulator/internal/arm/network", "simulator"},
 	"simulator/internal/arm/network":     {"simulator/internal/arm/network", "simulator/internal/world", "simulator"},
 	"simulator/internal/arm/privatedns":  {"simulator/internal/arm/privatedns", "simulator/internal/world", "simulator"},
 	"simulator/internal/arm/storage":     {"simulator/internal/arm/storage", "simulator"},
 	"simulator/internal/arm/deployments": {"simulator/internal/arm/deployments", "simulator"},
-	"simulator/internal/tidbcloud":       {"simulator/internal/tidbcloud", "simulator"},
+	"simulator/internal/tidbcloud":       {"simulator/internal/tidbcloud", "simulator/internal/world", "simulator"},
 	"simulator/internal/world":           {"simulator/internal/world", "simulator"},
 }
 

@@ -1,4 +1,4 @@
-package simulator_test
+package world_test
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
 const (
@@ -45,16 +46,16 @@ func TestEveryPutRefuses(t *testing.T) {
 			bodies["malformed location"] = `{"location":"east{us","properties":{}}`
 		}
 		for name, body := range bodies {
-			w := newRaceWorld(t, simulator.Durations{})
-			w.sim.Advance(time.Minute)
-			group := "/subscriptions/" + w.sim.Account().SubscriptionID + "/resourceGroups/network"
-			before := w.sim.Snapshot()
-			status, reply, _ := w.arm("PUT", group+path, body)
-			if status != 400 && (status != 404 || !part) || code(reply) == "" {
+			w := simtest.New(t, simulator.Durations{})
+			w.Sim.Advance(time.Minute)
+			group := "/subscriptions/" + w.Sim.Account().SubscriptionID + "/resourceGroups/network"
+			before := w.Sim.Snapshot()
+			status, reply, _ := w.ARM("PUT", group+path, body)
+			if status != 400 && (status != 404 || !part) || simtest.Code(reply) == "" {
 				t.Errorf("PUT %s with %s: %d %v, want 400, or 404 for want of a parent, and a code", path, name, status, reply)
 			}
-			w.sim.Advance(time.Minute)
-			after := w.sim.Snapshot()
+			w.Sim.Advance(time.Minute)
+			after := w.Sim.Snapshot()
 			after.Now = before.Now
 			if diff := cmp.Diff(before, after); diff != "" {
 				t.Errorf("PUT %s with %s changed:\n%s", path, name, diff)
@@ -67,13 +68,13 @@ func TestEveryPutRefuses(t *testing.T) {
 // succeeds.
 func TestNothingThere(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
-	group := "/subscriptions/" + w.sim.Account().SubscriptionID + "/resourceGroups/network"
+	w := simtest.New(t, simulator.Durations{})
+	group := "/subscriptions/" + w.Sim.Account().SubscriptionID + "/resourceGroups/network"
 	for _, path := range slices.Concat(located, parts) {
-		if status, reply, _ := w.arm("GET", group+path, ""); status != 404 || code(reply) == "" {
+		if status, reply, _ := w.ARM("GET", group+path, ""); status != 404 || simtest.Code(reply) == "" {
 			t.Errorf("GET %s: %d %v, want 404 and a code", path, status, reply)
 		}
-		if status, reply, _ := w.arm("DELETE", group+path, ""); status != 204 && status != 404 {
+		if status, reply, _ := w.ARM("DELETE", group+path, ""); status != 204 && status != 404 {
 			t.Errorf("DELETE %s: %d %v, want 204, or 404 for want of a parent", path, status, reply)
 		}
 	}
@@ -83,12 +84,12 @@ func TestNothingThere(t *testing.T) {
 		if version != "" {
 			list += "?" + version
 		}
-		if status, reply, _ := w.arm("GET", group+list, ""); status != 404 || code(reply) == "" {
+		if status, reply, _ := w.ARM("GET", group+list, ""); status != 404 || simtest.Code(reply) == "" {
 			t.Errorf("GET %s: %d %v, want 404 and a code", list, status, reply)
 		}
 	}
 	for _, path := range []string{"/subscriptions/" + strings.Repeat("0", 36) + "/locations?api-version=2022-12-01", group + "2/providers/Microsoft.Network/virtualNetworks"} {
-		if status, reply, _ := w.arm("GET", path, ""); status < 400 || code(reply) == "" {
+		if status, reply, _ := w.ARM("GET", path, ""); status < 400 || simtest.Code(reply) == "" {
 			t.Errorf("GET %s: %d %v, want a refusal", path, status, reply)
 		}
 	}
@@ -97,13 +98,13 @@ func TestNothingThere(t *testing.T) {
 // Microsoft.Storage names no character set in an error about a setting.
 func TestContentTypeOfErrors(t *testing.T) {
 	t.Parallel()
-	w := newRaceWorld(t, simulator.Durations{})
-	group := w.sim.AddResourceGroup("data", "eastus2")
+	w := simtest.New(t, simulator.Durations{})
+	group := w.Sim.AddResourceGroup("data", "eastus2")
 	for path, want := range map[string]string{
 		group + "/providers/Microsoft.Storage/storageAccounts/xyz?api-version=2024-01-01": "application/json",
 		group + "/providers/Microsoft.Network/virtualNetworks/x":                          "application/json; charset=utf-8",
 	} {
-		status, reply, resp := w.arm("PUT", path, `{"location":"eastus2","kind":"StorageV2","sku":{"name":"Standard_LRS"},"properties":{"isHnsEnabled":"very"}}`)
+		status, reply, resp := w.ARM("PUT", path, `{"location":"eastus2","kind":"StorageV2","sku":{"name":"Standard_LRS"},"properties":{"isHnsEnabled":"very"}}`)
 		if got := resp.Header.Get("Content-Type"); status != 400 || got != want {
 			t.Errorf("%s: %d %v with %q, want 400 with %q", path, status, reply, got, want)
 		}

@@ -1,4 +1,4 @@
-package simulator_test
+package privatedns_test
 
 import (
 	"bytes"
