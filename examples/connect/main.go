@@ -16,36 +16,23 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
+var options = endpoint.ClientOptions{Progress: endpoint.LogProgress(slog.Default())}
+
 func main() {
 	cluster := flag.String("cluster", "", "ID of the TiDB Cloud cluster")
 	subnet := flag.String("subnet", "", "resource ID of a subnet in the cluster's region")
 	flag.Parse()
-	azure, err := azidentity.NewDefaultAzureCredential(nil) // such as the sign-in of the Azure CLI
-	check(err)
-	tidb, err := tidbcloud.NewCredential(os.Getenv("TIDBCLOUD_PUBLIC_KEY"), os.Getenv("TIDBCLOUD_PRIVATE_KEY"))
-	check(err)
-	client, err := endpoint.NewClientWithCredentials(azure, tidb, &endpoint.ClientOptions{Progress: endpoint.LogProgress(slog.Default())})
-	check(err)
-	command, err := connect(context.Background(), client, *cluster, *subnet)
-	check(err)
-	fmt.Println(command)
+	spec := must(endpoint.ParseSpec(*cluster, *subnet, "tidb"))
+	azure := must(azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: options.ClientOptions}))
+	tidb := must(tidbcloud.NewCredential(os.Getenv("TIDBCLOUD_PUBLIC_KEY"), os.Getenv("TIDBCLOUD_PRIVATE_KEY")))
+	client := must(endpoint.NewClientWithCredentials(azure, tidb, &options))
+	ep := must(client.Connect(context.Background(), spec, nil))
+	fmt.Println(must(ep.ConnectionString(endpoint.FormatMySQLCLI, nil)))
 }
 
-// connect returns the command that opens the database from the subnet's network.
-func connect(ctx context.Context, client *endpoint.Client, cluster, subnet string) (string, error) {
-	spec, err := endpoint.ParseSpec(cluster, subnet, "tidb")
-	if err != nil {
-		return "", err
-	}
-	ep, err := client.Connect(ctx, spec, nil)
-	if err != nil {
-		return "", err
-	}
-	return ep.ConnectionString(endpoint.FormatMySQLCLI, nil)
-}
-
-func check(err error) {
+func must[T any](value T, err error) T {
 	if err != nil {
 		log.Fatal(err)
 	}
+	return value
 }

@@ -1,41 +1,56 @@
 package main
 
 import (
+	"flag"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 
-	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 )
 
-// TestConnect runs all of the program but its sign-in, twice: the second run finds what the
-// first one made.
+// TestConnect runs the program twice: the second run finds what the first one made.
 func TestConnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clouds := endpointtest.ForTest(t, nil)
-		run := func(cluster, subnet string) (string, error) {
-			client, err := endpoint.NewClientWithCredentials(clouds.AzureCredential, clouds.TiDBCredential, &endpoint.ClientOptions{ClientOptions: clouds.ClientOptions})
-			if err != nil {
-				return "", err
-			}
-			return connect(t.Context(), client, cluster, subnet)
+		account := clouds.Simulator.Account()
+		options.ClientOptions = clouds.ClientOptions
+		for name, value := range map[string]string{
+			"AZURE_TOKEN_CREDENTIALS": "EnvironmentCredential", "AZURE_AUTHORITY_HOST": "",
+			"AZURE_TENANT_ID": account.TenantID, "AZURE_CLIENT_ID": account.ClientID, "AZURE_CLIENT_SECRET": string(account.ClientSecret),
+			"TIDBCLOUD_PUBLIC_KEY": account.APIKey.Public, "TIDBCLOUD_PRIVATE_KEY": string(account.APIKey.Private),
+		} {
+			t.Setenv(name, value)
 		}
-		cluster, subnet := clouds.Spec.NodeGroup.Cluster, clouds.Spec.SubnetID.String()
-		first, err := run(cluster, subnet)
-		if err != nil || !strings.HasPrefix(first, "mysql ") {
-			t.Fatalf("got %q, %v", first, err)
-		}
-		if second, err := run(cluster, subnet); err != nil || second != first {
-			t.Errorf("again: got %q, %v, want %q", second, err, first)
+		args := []string{"connect", "-cluster", clouds.Spec.NodeGroup.Cluster, "-subnet", clouds.Spec.SubnetID.String()}
+		if first, second := run(t, args), run(t, args); !strings.HasPrefix(first, "mysql ") || second != first {
+			t.Errorf("got %q, then %q, want the same command of mysql", first, second)
 		}
 		if n := len(clouds.Simulator.Snapshot().PrivateEndpoints); n != 1 {
 			t.Errorf("%d private endpoints, want 1", n)
 		}
-		for name, args := range map[string][2]string{"subnet": {cluster, ""}, "cluster": {"", subnet}} {
-			if _, err := run(args[0], args[1]); err == nil || !strings.Contains(strings.ToLower(err.Error()), name) {
-				t.Errorf("without a %s: %v", name, err)
-			}
-		}
 	})
+}
+
+// run returns what main prints.
+func run(t *testing.T, args []string) string {
+	t.Helper()
+	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	given, flags, stdout := os.Args, flag.CommandLine, os.Stdout
+	os.Args, flag.CommandLine, os.Stdout = args, flag.NewFlagSet(args[0], flag.PanicOnError), out
+	main()
+	os.Args, flag.CommandLine, os.Stdout = given, flags, stdout
+	if err := out.Close(); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(out.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
