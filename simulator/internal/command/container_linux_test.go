@@ -16,6 +16,9 @@ import (
 // holds nothing else, with the image's environment, on loopback.
 func TestContainer(t *testing.T) {
 	t.Parallel()
+	if os.Getenv("CI") == "" {
+		t.Skip("it compiles all dependencies again, without cgo: set CI=1")
+	}
 	if os.Getuid() != 0 {
 		t.Skip("only root can change the root")
 	}
