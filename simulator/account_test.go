@@ -349,7 +349,7 @@ func (d *digester) get(target, authorization string) (int, *digest.Challenge) {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	resp.Body.Close()
+	_ = resp.Body.Close()
 	challenge, err := digest.FindChallenge(resp.Header)
 	if (err == nil) != (resp.StatusCode == http.StatusUnauthorized) {
 		d.t.Fatalf("status %d with the challenge %v, %v", resp.StatusCode, challenge, err)

@@ -267,7 +267,7 @@ func TestEvents(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { resp.Body.Close() })
+		t.Cleanup(func() { _ = resp.Body.Close() })
 		lines := bufio.NewScanner(resp.Body)
 		return resp, func() string {
 			for lines.Scan() {
@@ -331,7 +331,7 @@ func TestPageIsForThisMachine(t *testing.T) {
 	t.Parallel()
 	sim := simulator.New(nil)
 	handler := sim.Handler(&simulator.HandlerOptions{Page: true, Host: "sim.example", Routes: map[string]http.Handler{
-		"POST /_sim/extra": http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { fmt.Fprint(rw, "{}") }),
+		"POST /_sim/extra": http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(rw, "{}") }),
 	}})
 	routes := map[string]string{
 		"": "GET", "page/app.js": "GET", "events": "GET", "documents?path=/subscriptions": "GET", "requests": "POST", "routes": "GET", "journal": "GET", "journal/1": "GET",

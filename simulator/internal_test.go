@@ -131,7 +131,7 @@ func TestReadLagWithoutRoom(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		resp.Body.Close()
+		_ = resp.Body.Close()
 		return resp.StatusCode
 	}
 	if put, got := call("PUT"), call("GET"); put != 201 || got != 404 {

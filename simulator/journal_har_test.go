@@ -68,7 +68,7 @@ func exchange(t *testing.T, sim *simulator.Simulator, method, target, body strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer resp.Body.Close()
+	defer func() { _ = resp.Body.Close() }()
 	got, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)
