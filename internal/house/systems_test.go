@@ -13,14 +13,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/race"
 )
 
 // TestOtherSystems checks that what users import and run compiles for other systems and for 32 bits.
 // Of the dependencies it reads the declarations alone: to compile them takes minutes for each system.
 func TestOtherSystems(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CI") == "" {
-		t.Skip("each system takes some seconds: set CI=1")
+	if os.Getenv("CI") == "" || race.Enabled {
+		t.Skip("each system takes some seconds: set CI=1, without the race detector")
 	}
 	for _, system := range []string{"windows/amd64", "darwin/arm64", "linux/386", "js/wasm"} {
 		t.Run(system, func(t *testing.T) {

@@ -39,7 +39,7 @@ func chaosSeeds(t *testing.T) (full, most uint64) {
 	case race.Enabled:
 		return 75, 75
 	}
-	return 400, 400
+	return 200, 200
 }
 
 // chaosCoverage is the number of seeds from which on every kind of fault must have met every

@@ -87,7 +87,7 @@ func TestAccessible(t *testing.T) {
 					ID, Help string
 					Nodes    []struct{ HTML string }
 				}
-				b.eval(`axe.run().then(r => r.violations)`, &violations)
+				b.eval(`axe.run({resultTypes: ['violations']}).then(r => r.violations)`, &violations)
 				for _, v := range violations {
 					t.Errorf("%s: %s: %s: %.300s", name, v.ID, v.Help, v.Nodes[0].HTML)
 				}
