@@ -300,6 +300,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
+	r.undeleted = nil
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.id, nil)
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):
@@ -336,6 +337,12 @@ func (r *run) deleteFailed(ctx context.Context, err error) error {
 		return nil
 	case privatelink.ProvisioningStateDeleting:
 		return nil
+	case privatelink.ProvisioningStateSucceeded:
+		if !busy(err) {
+			// The reading shows no trace of the operation, so it may be older than a deletion that succeeded.
+			r.undeleted = err
+			return nil
+		}
 	}
 	return r.failed(ctx, ActionDeleteEndpoint, r.leaving(ActionDeleteEndpoint, err))
 }

@@ -1,8 +1,10 @@
 package endpoint_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -243,6 +245,45 @@ func TestLostDeletionIsTold(t *testing.T) {
 				}), w.sim.Account().APIKey, policy.RetryOptions{})
 				if err := remove(t.Context(), w); err == nil || !strings.Contains(err.Error(), "TiDB Cloud still has its registration "+w.sim.Snapshot().Connections[0].ID) {
 					t.Errorf("error %v", err)
+				}
+			})
+		})
+	}
+}
+
+// If the operation of a deletion fails and the endpoint shows no trace of it, one of the two may be
+// wrong: looks tell which.
+func TestFailedDeletionIsConfirmed(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		lag  time.Duration
+		want string // in the error; "" for none
+	}{
+		"the endpoint goes":  {time.Minute, ""},
+		"the endpoint stays": {time.Hour, "no luck"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, settings{})
+				w.connect(t)
+				before, until := w.arm(t, http.MethodGet, ""), time.Now().Add(test.lag)
+				w.use(t, transporter(func(r *http.Request) (*http.Response, error) {
+					body := before
+					switch {
+					case strings.Contains(r.URL.Path, "/operations/"):
+						body = []byte(`{"status":"Failed","error":{"code":"Odd","message":"no luck"}}`)
+					case r.Method != http.MethodGet || r.URL.Path != w.spec.EndpointID.String() || time.Now().After(until):
+						return w.sim.Do(r)
+					}
+					return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(body)), Request: r}, nil
+				}), w.sim.Account().APIKey, policy.RetryOptions{})
+				err := w.client.Disconnect(t.Context(), w.spec, nil)
+				if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+					t.Fatalf("error %v, want %q", err, test.want)
+				}
+				if err == nil {
+					w.disconnected(t)
 				}
 			})
 		})
