@@ -22,8 +22,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// chromiums are the names of Chromium in Debian and elsewhere. The first needs the least time.
-var chromiums = []string{"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"}
+// chromiums are the names of Chromium in Debian and elsewhere.
+var chromiums = []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"}
 
 // chromium returns the path of a browser, or says why there is none.
 func chromium() (path string, err error) {
