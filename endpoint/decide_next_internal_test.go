@@ -63,3 +63,13 @@ func TestNext(t *testing.T) {
 		}
 	}
 }
+
+// The looks that confirm are spread over the whole time, and the second comes soon.
+func TestConfirmAt(t *testing.T) {
+	t.Parallel()
+	for looks, want := range []time.Duration{5 * time.Second, 5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 2 * time.Minute} {
+		if got := confirmAt(looks, 2*time.Minute); got != want {
+			t.Errorf("after %d looks the next is due at %v, want %v", looks, got, want)
+		}
+	}
+}
