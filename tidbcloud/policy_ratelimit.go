@@ -31,6 +31,7 @@ type rateLimitPolicy struct {
 	// reply, limit is zero and left counts down from zero.
 	limit, left  int
 	start, reset time.Time
+	opening      int           // the count that left started from: the limit, or in the first window the highest of a reply
 	turn         chan struct{} // of the request that learns the limit for a [Budget]
 
 	queue    []*waiting // the next first
@@ -103,14 +104,17 @@ func (p *rateLimitPolicy) learn(resp *http.Response, sent time.Time) bool {
 	reset := time.Now().Add(time.Duration(seconds) * time.Second)
 	switch {
 	case p.limit == 0:
-		// The reply does not count the other requests in progress yet.
-		p.left, p.start = max(left+p.left+1, 0), sent
+		// The reply may not count the other requests in progress yet.
+		p.left, p.opening, p.start = left+p.left+1, left, sent
+	case left > p.opening && !p.shared && reset.Sub(p.reset).Abs() <= windowSlack:
+		// The first reply has overtaken this one, so it did count some of them.
+		p.left, p.opening = p.left+left-p.opening, left
 	case sent.Before(p.start):
 		// The reply is about an earlier window.
 		return true
 	case reset.Sub(p.reset) > windowSlack:
 		// The service has begun a new window earlier than expected.
-		p.left, p.start = left, sent
+		p.left, p.opening, p.start = left, limit, sent
 	default:
 		// Replies may overtake each other, so the lower count is the later one.
 		p.left = min(p.left, left)

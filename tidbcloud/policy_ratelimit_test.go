@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -88,6 +89,40 @@ func TestRateLimit(t *testing.T) {
 				}
 				if refused.n > 0 {
 					t.Errorf("%d calls were refused", refused.n)
+				}
+			})
+		})
+	}
+}
+
+// TestRateLimitCountsOvertakenRepliesOnce checks that a new client uses what is left of its first
+// minute, no more and no less, when its first replies arrive in reverse.
+func TestRateLimitCountsOvertakenRepliesOnce(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ left, goroutines int }{{100, 10}, {100, 80}, {40, 10}, {40, 40}} {
+		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var counted atomic.Int64
+				client := newClient(t, &script{answer: func(sent) reply {
+					n := int(counted.Add(1))
+					time.Sleep(time.Duration(max(test.goroutines-n, 0)+1) * time.Millisecond)
+					return reply{Body: `{}`, Header: map[string]string{
+						"X-Ratelimit-Limit-Minute": "100", "X-Ratelimit-Remaining-Minute": fmt.Sprint(max(test.left-n, 0)), "X-Ratelimit-Reset": "60",
+					}}
+				}})
+				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				defer cancel()
+				var running sync.WaitGroup
+				for range test.goroutines {
+					running.Go(func() {
+						for err := error(nil); err == nil; {
+							_, err = client.NewListClustersPager(nil).NextPage(ctx)
+						}
+					})
+				}
+				running.Wait()
+				if n := int(counted.Load()); n != test.left {
+					t.Errorf("%d requests in the first minute, want %d", n, test.left)
 				}
 			})
 		})
