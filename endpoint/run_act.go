@@ -300,7 +300,6 @@ func (r *run) beginDelete(ctx context.Context) error {
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
-	r.undeleted = nil
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.id, nil)
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):
@@ -340,7 +339,8 @@ func (r *run) deleteFailed(ctx context.Context, err error) error {
 	case privatelink.ProvisioningStateSucceeded:
 		if !busy(err) {
 			// The reading shows no trace of the operation, so it may be older than a deletion that succeeded.
-			r.undeleted = err
+			r.Undeleted = saveError(wrap(opDisconnect, r.endpoint.id.String(), err))
+			r.tell(StepDelete, r.endpoint.id.String(), string(privatelink.ProvisioningStateFailed), r.Undeleted.Found)
 			return nil
 		}
 	}

@@ -32,18 +32,24 @@ func (r *run) leaving(action Action, err error) error {
 	if !errors.As(wrap(opDisconnect, r.endpoint.id.String(), err), &refused) {
 		return err
 	}
-	now, told := r.endpoint.Snapshot(), *refused
-	connection := now.Connection
+	now := r.situation()
 	switch {
-	case action == ActionUnregister && now.ProvisioningState == "":
-		return halfway(told, now)
+	case action == ActionUnregister && now.endpoint.ProvisioningState == "":
+		return halfway(*refused, now.endpoint)
 	case action == ActionUnregister, passing(action, err) && !busy(err):
-		// What is left depends on requests whose outcome is not known.
-	case connection.Status == StatusActive && now.ConnectionStatus == privatelink.ConnectionStatusApproved:
+		return refused // what is left depends on requests whose outcome is not known
+	}
+	return now.spared(*refused)
+}
+
+// spared adds to an error what is left of an endpoint that Azure has not deleted.
+func (s situation) spared(told Error) error {
+	switch status := s.endpoint.Connection.Status; {
+	case status == StatusActive && s.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved:
 		told.Found += "; nothing was deleted, and the connection still works"
-	case !connection.Status.Acceptable():
+	case !status.Acceptable():
 		told.Found += "; nothing was deleted"
-	case r.Begun.unregister:
+	case s.Begun.unregister:
 		told.Found, told.Err = told.Found+"; its registration with TiDB Cloud is deleted already", failure.Mark(errHalved, told.Err)
 	}
 	return &told

@@ -14,6 +14,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -256,11 +257,14 @@ func TestLostDeletionIsTold(t *testing.T) {
 func TestFailedDeletionIsConfirmed(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		lag  time.Duration
-		want string // in the error; "" for none
+		lag   time.Duration
+		moved bool   // a fleet removes it, and changes its process after the failure
+		want  string // in the error; "" for none
 	}{
-		"the endpoint goes":  {time.Minute, ""},
-		"the endpoint stays": {time.Hour, "no luck"},
+		"the endpoint goes":  {time.Minute, false, ""},
+		"a member goes":      {time.Minute, true, ""},
+		"the endpoint stays": {time.Hour, false, "no luck"},
+		"a member stays":     {time.Hour, true, "no luck"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -268,7 +272,7 @@ func TestFailedDeletionIsConfirmed(t *testing.T) {
 				w := newWorld(t, settings{})
 				w.connect(t)
 				before, until := w.arm(t, http.MethodGet, ""), time.Now().Add(test.lag)
-				w.use(t, transporter(func(r *http.Request) (*http.Response, error) {
+				odd := transporter(func(r *http.Request) (*http.Response, error) {
 					body := before
 					switch {
 					case strings.Contains(r.URL.Path, "/operations/"):
@@ -277,8 +281,14 @@ func TestFailedDeletionIsConfirmed(t *testing.T) {
 						return w.sim.Do(r)
 					}
 					return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(body)), Request: r}, nil
-				}), w.sim.Account().APIKey, policy.RetryOptions{})
-				err := w.client.Disconnect(t.Context(), w.spec, nil)
+				})
+				w.use(t, odd, w.sim.Account().APIKey, policy.RetryOptions{})
+				var err error
+				if test.moved {
+					err = w.removeElsewhere(t, odd)
+				} else if err = w.client.Disconnect(t.Context(), w.spec, nil); err != nil && !errors.Is(err, privatelink.ErrFailed) {
+					t.Errorf("%v does not match privatelink.ErrFailed", err)
+				}
 				if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
 					t.Fatalf("error %v, want %q", err, test.want)
 				}
@@ -288,4 +298,27 @@ func TestFailedDeletionIsConfirmed(t *testing.T) {
 			})
 		})
 	}
+}
+
+// removeElsewhere removes the endpoint with a fleet that changes its process at each step, once Azure's
+// operation has ended.
+func (w *world) removeElsewhere(t *testing.T, transport policy.Transporter) error {
+	t.Helper()
+	fleet := new(endpoint.Fleet)
+	if err := fleet.Set(w.spec); err != nil {
+		t.Fatal(err)
+	}
+	fleet.Remove(w.spec.EndpointID)
+	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); {
+		step, err := w.client.StepFleet(t.Context(), fleet, nil)
+		if err != nil || step.Working == 0 {
+			t.Fatalf("%+v, %v", step, err)
+		}
+		time.Sleep(time.Until(step.Next))
+	}
+	fleet, _ = w.steps(t, moved(t, fleet), transport, endpoint.StepFleetOptions{})
+	for _, m := range fleet.Members() {
+		return m.Err
+	}
+	return nil
 }

@@ -92,9 +92,6 @@ func (r *run) choose() (err error) {
 		s.situation = r.situation()
 	}
 	r.memory, r.pause, err = next(r.goal, r.spec, r.client.timing(), r.memory, s)
-	if err != nil && r.undeleted != nil && r.Begun.remove && s.endpoint.ProvisioningState != "" {
-		return r.leaving(ActionDeleteEndpoint, r.undeleted) // it knows the cause
-	}
 	return err
 }
 

@@ -86,6 +86,9 @@ type changes struct {
 	// Outdated is the ID of a registration whose endpoint is gone for sure: Azure has created another
 	// one of its name.
 	Outdated string `json:",omitempty"`
+	// Undeleted is why the operation of the deletion that was begun has failed. It ends the run once
+	// looks confirm that the endpoint stays.
+	Undeleted *savedError `json:",omitempty"`
 }
 
 // outdates reports whether the endpoint's registration is the outdated one.
@@ -95,6 +98,7 @@ func (c changes) outdates(endpoint EndpointSnapshot) bool {
 
 // begin records a change. A deletion begins a replacement, which anything new ends.
 func (c *changes) begin(action Action) {
+	c.Undeleted = nil
 	switch action {
 	case ActionCreateEndpoint:
 		c.Replacing, c.Begun = false, tried{create: true}
