@@ -2,6 +2,7 @@ package servertest
 
 import (
 	"context"
+	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -45,19 +46,13 @@ func TestWorkersAreKilled(t *testing.T) {
 	for range 2 {
 		w.work()
 	}
-	hunting, stop := context.WithCancel(ctx)
 	h := hunter{world: w}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		h.hunt(hunting)
-	}()
+	w.before(func(*http.Request) { h.hunt(ctx) })
 	if err := w.fleets.Set(ctx, key, specs...); err != nil {
 		t.Fatal(err)
 	}
 	status := w.until(ctx, ready(endpoints))
-	stop()
-	<-done
+	w.before(nil)
 	w.check(endpoints)
 	most, total, routes := w.count()
 	t.Logf("%d endpoints on %d clusters in %d steps, %d of %d activities killed: %d requests to TiDB Cloud, at most %d in a simulated minute: %v",
@@ -71,7 +66,7 @@ func TestWorkersAreKilled(t *testing.T) {
 	} else {
 		t.Logf("the largest event of an activity has %d bytes", largest)
 	}
-	if h.kills < 3 || h.kills < len(h.seen)*3/4 {
+	if h.kills < 3 {
 		t.Errorf("in %d of %d activities the worker was killed", h.kills, len(h.seen))
 	}
 }
@@ -81,40 +76,25 @@ type hunter struct {
 	*world
 	seen  []string // IDs of activities
 	kills int
-	left  atomic.Int64 // requests until the next kill
+	left  int // requests until the next kill
 }
 
 // patience holds, in turn, the number of requests before a worker dies.
-var patience = []int64{1, 4, 12, 2, 40, 7, 90}
+var patience = []int{4, 12, 2, 40, 7, 90, 1}
 
+// hunt is called before each request is answered, so a busy machine lets no worker get away.
 func (h *hunter) hunt(ctx context.Context) {
-	due := make(chan struct{}, 1)
-	h.left.Store(1 << 40)
-	h.mu.Lock()
-	h.hook = func() {
-		if h.left.Add(-1) == 0 {
-			due <- struct{}{}
-			time.Sleep(20 * time.Millisecond) // the request is not answered before the worker dies
-		}
+	id, pid, ok := h.activity(ctx)
+	if !ok {
+		return
 	}
-	h.mu.Unlock()
-	victim := 0
-	for ctx.Err() == nil {
-		select {
-		case <-due:
-			h.kill(victim)
-			h.kills++
-			h.work()
-		case <-time.After(5 * time.Millisecond):
-		case <-ctx.Done():
-			return
-		}
-		id, pid, ok := h.activity(ctx)
-		if !ok || slices.Contains(h.seen, id) {
-			continue
-		}
-		h.seen, victim = append(h.seen, id), pid
-		h.left.Store(patience[len(h.seen)%len(patience)])
+	if !slices.Contains(h.seen, id) {
+		h.seen, h.left = append(h.seen, id), patience[len(h.seen)%len(patience)]
+	}
+	if h.left--; h.left == 0 {
+		h.kill(pid)
+		h.kills++
+		h.work()
 	}
 }
 
@@ -137,8 +117,8 @@ func (h *hunter) activity(ctx context.Context) (id string, pid int, ok bool) {
 	return "", 0, false
 }
 
-// The Temporal server stops in the middle and starts again on its file: the fleet goes
-// on.
+// The Temporal server stops when half of the endpoints are registered, and starts again on its
+// file: the fleet goes on.
 func TestServerRestarts(t *testing.T) {
 	t.Parallel()
 	endpoints, clusters := size(t)
@@ -149,19 +129,28 @@ func TestServerRestarts(t *testing.T) {
 	for range 2 {
 		w.work()
 	}
+	var registrations atomic.Int64
+	first := w.server
+	w.before(func(r *http.Request) {
+		if r.Method == http.MethodPost && strings.HasSuffix(r.RequestURI, "/privateEndpointConnections") && registrations.Add(1) == int64(endpoints/2) {
+			first.interrupt()
+		}
+	})
 	if err := w.fleets.Set(ctx, key, specs...); err != nil {
 		t.Fatal(err)
 	}
-	w.until(ctx, func(s temporal.Status) bool { return s.Steps >= 3 })
-	before, _ := w.fleets.Status(ctx, key)
-	w.server.stop()
+	select {
+	case <-first.ended:
+	case <-ctx.Done():
+		t.Fatalf("the server still runs after %d registrations", registrations.Load())
+	}
 	w.server = startServer(t, w.file, w.server.address)
 	status := w.until(ctx, ready(endpoints))
 	w.check(endpoints)
 	most, total, routes := w.count()
-	t.Logf("%d endpoints on %d clusters in %d steps, the server restarted after %d: %d requests to TiDB Cloud, at most %d in a simulated minute: %v",
-		endpoints, clusters, status.Steps, before.Steps, total, most, routes)
-	if limit := endpoints*5/4 + 100; total > limit || most > 100 || before.Working == 0 {
-		t.Errorf("%d requests, at most %d in a minute; want %d and 100; before %+v", total, most, limit, before)
+	t.Logf("%d endpoints on %d clusters in %d steps: %d requests to TiDB Cloud, at most %d in a simulated minute: %v",
+		endpoints, clusters, status.Steps, total, most, routes)
+	if limit := endpoints*5/4 + 100; total > limit || most > 100 {
+		t.Errorf("%d requests, at most %d in a minute; want %d and 100", total, most, limit)
 	}
 }

@@ -68,6 +68,9 @@ func startServer(t *testing.T, file, address string) *server {
 
 // stop ends the server. Another one can start on its file.
 func (s *server) stop() {
-	_ = s.process.Process.Signal(os.Interrupt)
+	s.interrupt()
 	<-s.ended
 }
+
+// interrupt tells the server to end.
+func (s *server) interrupt() { _ = s.process.Process.Signal(os.Interrupt) }

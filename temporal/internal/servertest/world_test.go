@@ -65,8 +65,10 @@ type world struct {
 	temporal client.Client
 	fleets   *temporal.Client
 
+	hooking sync.Mutex
+	hook    func(*http.Request)
+
 	mu      sync.Mutex
-	hook    func()            // called with each request before it is served
 	workers map[int]*exec.Cmd // by process ID
 }
 
@@ -93,6 +95,7 @@ func newWorld(t *testing.T, config temporal.Config) *world {
 	t.Cleanup(w.temporal.Close)
 	w.fleets = temporal.NewClient(w.temporal, queue, &temporal.ClientOptions{Config: config})
 	t.Cleanup(func() {
+		w.before(nil)
 		for pid := range w.workers {
 			w.kill(pid)
 		}
@@ -100,14 +103,22 @@ func newWorld(t *testing.T, config temporal.Config) *world {
 	return w
 }
 
+// before sets a function that is called before each request is served, for one at a time.
+func (w *world) before(hook func(*http.Request)) {
+	w.hooking.Lock()
+	defer w.hooking.Unlock()
+	w.hook = hook
+}
+
 // serve answers for both clouds.
 func (w *world) serve(rw http.ResponseWriter, r *http.Request) {
-	w.mu.Lock()
-	hook := w.hook
-	w.mu.Unlock()
-	if hook != nil {
-		hook()
-	}
+	func() {
+		w.hooking.Lock()
+		defer w.hooking.Unlock()
+		if w.hook != nil {
+			w.hook(r)
+		}
+	}()
 	w.sim.ServeHTTP(rw, r)
 }
 
