@@ -22,8 +22,9 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// chromiums are the names of Chromium in Debian and elsewhere.
-var chromiums = []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"}
+// chromiums are the names of Chromium in Debian and elsewhere. The headless shell needs the least
+// time; Debian's script of that name would leave it running when it is killed.
+var chromiums = []string{"/usr/lib/chromium/chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"}
 
 // chromium returns the path of a browser, or says why there is none.
 func chromium() (path string, err error) {
