@@ -3,8 +3,6 @@ package browser
 import (
 	"net/url"
 	"testing"
-
-	"github.com/chromedp/chromedp"
 )
 
 // TestEarlierAddresses: what the page's first edition had in its URL leads to the same thing.
@@ -28,7 +26,7 @@ func TestEarlierAddresses(t *testing.T) {
 		"#/nothing-of-this/kind":               {"kind is in neither cloud", "discovered"},
 		"#/endpoints/active?only=good&text=10": {"Programs get through active", "active"},
 	} {
-		b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+		b.load(w.page(fragment))
 		b.verdict(test.verdict)
 		b.until(`document.querySelector('.list').innerText.includes(` + quoted(test.list) + `)`)
 	}

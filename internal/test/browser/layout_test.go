@@ -5,7 +5,6 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
-	"github.com/chromedp/chromedp"
 )
 
 // TestLayout: in every panel at most one button is filled, nothing is cut that does not say so,
@@ -15,9 +14,9 @@ func TestLayout(t *testing.T) {
 	w, fragments := rich(t)
 	b := open(t, w.page(""))
 	for _, width := range []int64{1440, 1024, 390} {
-		b.run(emulation.SetDeviceMetricsOverride(width, 900, 1, false))
+		b.looks(width, 900, "light")
 		for _, fragment := range fragments {
-			b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+			b.load(w.page(fragment))
 			b.until(`document.querySelector('.panel .verdict')`)
 			for what, expression := range map[string]string{
 				"filled buttons": filled + `.slice(1)`,
@@ -43,7 +42,7 @@ func TestNothingJumps(t *testing.T) {
 	w, _ := rich(t)
 	b := open(t, w.page(""))
 	for _, fragment := range []string{"#/endpoints", "#/timeline"} {
-		b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+		b.load(w.page(fragment))
 		b.until(`document.querySelector('.rows .name a')`)
 		b.run(input.DispatchMouseEvent(input.MouseMoved, 300, 200))
 		b.until(`document.querySelector('.rows').matches(':hover')`)

@@ -35,7 +35,7 @@ func TestForeignNames(t *testing.T) {
 	b := open(t, w.page(""))
 	b.run(emulation.SetDeviceMetricsOverride(360, 800, 1, false))
 	for _, fragment := range []string{"#/endpoints", "#/endpoints/" + long, "#/timeline", "#/timeline?only=all", "#/new", "#/clean", "#/todo", "#/faults"} {
-		b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+		b.load(w.page(fragment))
 		b.until(`document.querySelector('main')?.innerText.length > 60`)
 		b.until(`document.querySelector('.panel .verdict')`)
 		var over int

@@ -6,14 +6,13 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 )
 
 // looks makes the browser a window of a size, light or dark.
 func (b *tab) looks(width, height int64, scheme string) {
 	b.Helper()
 	b.run(emulation.SetDeviceMetricsOverride(width, height, 1, false),
-		emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}))
+		emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}))
 }
 
 // TestScreenshots takes pictures of every panel with 0, 1, 20 and 300 endpoints where the
@@ -40,7 +39,7 @@ func TestScreenshots(t *testing.T) {
 			for _, width := range []int64{1440, 1024, 390} {
 				for _, scheme := range []string{"light", "dark"} {
 					b.looks(width, 900, scheme)
-					b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+					b.load(w.page(fragment))
 					b.until(`document.querySelector('.panel .verdict')`)
 					b.shoot(fmt.Sprintf("%s-%d-%d-%s", name, count, width, scheme))
 				}
@@ -62,7 +61,7 @@ func TestPicturesOfTheManual(t *testing.T) {
 	b := open(t, w.page(""))
 	b.looks(1440, 800, "light")
 	for name, fragment := range map[string]string{"endpoints": "#/endpoints/mailer", "timeline": "#/timeline"} {
-		b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+		b.load(w.page(fragment))
 		b.until(`document.querySelector('.panel .verdict')`)
 		if name == "timeline" {
 			b.click("created refunds")

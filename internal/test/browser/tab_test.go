@@ -3,6 +3,7 @@ package browser
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -66,7 +67,7 @@ func open(t *testing.T, address string) *tab {
 	}
 	browsers <- struct{}{}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox,
-		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-quic", true),
+		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-quic", true),
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true)) // it asks no other host
 	allocator, end := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, cancel := chromedp.NewContext(allocator)
@@ -120,6 +121,13 @@ func (b *tab) run(actions ...chromedp.Action) {
 	}
 }
 
+// load loads the page anew at another of its addresses.
+func (b *tab) load(address string) {
+	b.Helper()
+	b.eval(`history.replaceState(null, '', `+quoted(address)+`)`, nil)
+	b.run(chromedp.Reload())
+}
+
 // quiet checks that nothing went wrong that the page does not show.
 func (b *tab) quiet() {
 	b.Helper()
@@ -146,17 +154,19 @@ func (b *tab) eval(expression string, into any) {
 	b.run(chromedp.Evaluate(expression, into, func(p *runtime.EvaluateParams) *runtime.EvaluateParams { return p.WithAwaitPromise(true) }))
 }
 
-// until waits until an expression is true.
+// until waits until an expression is true. One that throws is not true yet: what it reads may be still
+// to be drawn.
 func (b *tab) until(expression string) {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
 	var ok bool
+	var thrown *runtime.ExceptionDetails
 	for {
-		if err := chromedp.Run(ctx, chromedp.Evaluate(`Boolean(`+expression+`)`, &ok)); err != nil {
+		if err := chromedp.Run(ctx, chromedp.Evaluate(`Boolean(`+expression+`)`, &ok)); err != nil && !errors.As(err, &thrown) {
 			var text string
 			_ = chromedp.Run(b.ctx, chromedp.Evaluate(`document.body.innerText`, &text))
-			b.Fatalf("%s does not become true: %v\nconsole: %q\nthe page:\n%s", expression, err, b.console(), text)
+			b.Fatalf("%s does not become true: %v\nlast thrown: %v\nconsole: %q\nthe page:\n%s", expression, err, thrown, b.console(), text)
 		}
 		if ok {
 			return

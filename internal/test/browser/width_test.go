@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/profiler"
 	"github.com/chromedp/chromedp"
 
@@ -68,9 +67,8 @@ func TestAccessible(t *testing.T) {
 		for j, scheme := range []string{"light", "dark"} {
 			for _, width := range [][]int64{{1280}, {360}}[(i+j)%2] { // each look takes seconds
 				name := fmt.Sprintf("%s, %s, %d wide", fragment, scheme, width)
-				b.run(emulation.SetDeviceMetricsOverride(width, 800, 1, false),
-					emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}),
-					chromedp.Navigate("about:blank"), chromedp.Navigate(w.page(fragment)))
+				b.looks(width, 800, scheme)
+				b.load(w.page(fragment))
 				b.until(`document.querySelector('main')?.innerText.length > 60`)
 				b.until(`document.querySelector('.panel .verdict')`)
 				var over int
@@ -169,7 +167,7 @@ func TestThousandEndpoints(t *testing.T) {
 	w.must(w.sim.RejectConnection(w.endpointID("pe-07-11"), "no"))
 	b.until(`document.querySelector('.rows .state').innerText.startsWith('Rejected')`)
 	// Whoever opens the page learns at once that one does not work, and finds it.
-	b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(w.page("")))
+	b.load(w.page(""))
 	b.click("Broken 1")
 	b.click("pe-07-11")
 	b.verdict("No program gets through pe-07-11")
