@@ -36,7 +36,7 @@ func (w *world) restart(t testing.TB) {
 // changes as without.
 func TestReadLagIsWaitedOut(t *testing.T) {
 	t.Parallel()
-	for name, lag := range lags() {
+	for name, lag := range some(lags()) {
 		for verb, act := range verbs() {
 			if verb == "Plan" {
 				continue // it changes nothing that could be read late
@@ -78,7 +78,7 @@ func TestReadLagIsWaitedOut(t *testing.T) {
 // A replacement succeeds as well, and happens once.
 func TestReadLagInAReplacement(t *testing.T) {
 	t.Parallel()
-	for name, lag := range lags() {
+	for name, lag := range some(lags()) {
 		for situation, spoiling := range spoilt() {
 			t.Run(name+"/"+situation, func(t *testing.T) {
 				t.Parallel()

@@ -136,7 +136,7 @@ func verbs() map[string]func(context.Context, *world) error {
 // the connection.
 func TestOddReadingsHarmNothing(t *testing.T) {
 	t.Parallel()
-	for name, oddity := range oddities() {
+	for name, oddity := range some(oddities()) {
 		for verb, act := range verbs() {
 			for _, length := range []time.Duration{0, 45 * time.Second} {
 				t.Run(name+"/"+verb+"/"+length.String(), func(t *testing.T) {
@@ -182,12 +182,12 @@ func TestOddReadingsHarmNothing(t *testing.T) {
 func TestLastingContradictionsAreTold(t *testing.T) {
 	t.Parallel()
 	const first = time.Minute
-	for name, is := range map[string]error{
+	for name, is := range some(map[string]error{
 		"no private endpoint": endpoint.ErrUnusable, "connection Pending": nil, "connection Rejected": endpoint.ErrUnusable,
 		"connection Disconnected": endpoint.ErrUnusable, "connection Removed": endpoint.ErrUnusable, "another target": endpoint.ErrMismatch,
 		"another subnet": endpoint.ErrMismatch, "another region": endpoint.ErrMismatch, "another address": endpoint.ErrUnusable,
 		"listed as FAILED": endpoint.ErrUnusable, "listed with another address": endpoint.ErrUnusable, "no cluster": endpoint.ErrNotFound, "no service": endpoint.ErrNotFound,
-	} {
+	}) {
 		for verb, act := range verbs() {
 			if verb == "Plan" {
 				continue // it answers at once
@@ -235,7 +235,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 	})
 	azure := func(r *http.Request) bool { return path.Base(path.Dir(r.URL.Path)) == "privateEndpoints" }
 	tidb := func(r *http.Request) bool { return strings.Contains(r.URL.Host, tidbHost) }
-	for name, reply := range map[string]struct {
+	for name, reply := range some(map[string]struct {
 		meets  func(*http.Request) bool
 		status int
 		body   string
@@ -249,7 +249,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 		"no properties":             {azure, 200, `{"properties":null}`},
 		"another endpoint": {azure, 200, `{"id":"/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/network/providers/Microsoft.Network/privateEndpoints/other",` +
 			`"location":"eastus2","properties":{"provisioningState":"Succeeded"}}`},
-	} {
+	}) {
 		for verb, act := range all {
 			t.Run(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()

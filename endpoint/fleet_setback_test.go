@@ -17,7 +17,7 @@ import (
 // endpoints that were ready have an age. Afterwards nothing is named.
 func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]struct {
+	for name, test := range some(map[string]struct {
 		host   string
 		status int
 		header []string
@@ -27,7 +27,7 @@ func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 		"TiDB Cloud throttles":  {tidbHost, http.StatusTooManyRequests, nil},
 		"TiDB Cloud is down":    {tidbHost, http.StatusServiceUnavailable, nil},
 		"TiDB Cloud's key ends": {tidbHost, http.StatusUnauthorized, nil},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

@@ -234,7 +234,7 @@ func brokenSituations() map[string]broken {
 // left.
 func TestInspectRemediesLeadOut(t *testing.T) {
 	t.Parallel()
-	for name, test := range brokenSituations() {
+	for name, test := range some(brokenSituations()) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 // Plan changes nothing, and Connect then does what the plan says.
 func TestPlanIsWhatConnectDoes(t *testing.T) {
 	t.Parallel()
-	for name, test := range situations() {
+	for name, test := range some(situations()) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

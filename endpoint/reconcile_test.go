@@ -22,7 +22,7 @@ import (
 // reaches the same end by the same changes as Connect.
 func TestReconcileGetsWhereConnectGets(t *testing.T) {
 	t.Parallel()
-	for name, test := range situations() {
+	for name, test := range some(situations()) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {

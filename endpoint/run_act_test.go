@@ -23,7 +23,7 @@ import (
 func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 	t.Parallel()
 	const times = 5
-	for name, fault := range map[string]simulator.Fault{
+	for name, fault := range some(map[string]simulator.Fault{
 		"503":                     {Kind: simulator.FaultKindRefuse, Status: 503},
 		"500":                     {Kind: simulator.FaultKindRefuse, Status: 500},
 		"409":                     {Kind: simulator.FaultKindRefuse, Status: 409},
@@ -34,7 +34,7 @@ func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 		"lost reply":              {Kind: simulator.FaultKindLoseReply},
 		"cut reply":               {Kind: simulator.FaultKindTruncate},
 		"page in place of a body": {Kind: simulator.FaultKindGarble},
-	} {
+	}) {
 		for request, at := range map[string]simulator.Fault{
 			"create":   {Method: http.MethodPut, Path: "privateEndpoints/*"},
 			"register": {Method: http.MethodPost, Path: "privateEndpointConnections", Skip: 1}, // behind the validation

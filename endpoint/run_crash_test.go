@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -16,7 +15,6 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/race"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -151,18 +149,6 @@ func (c *crash) die() (*http.Response, error) {
 	c.dead = true
 	c.exit()
 	return nil, context.Canceled
-}
-
-// sample returns n to run every n-th case of a matrix. CI runs all of them where it plays all of
-// chaos; the race detector finds what it finds in some.
-func sample() int {
-	switch {
-	case race.Enabled:
-		return 12
-	case os.Getenv("CHAOS_SEEDS") == "":
-		return 4
-	}
-	return 1
 }
 
 // crashMatrix lets every request of act meet every calamity, one at a time. Then a process that

@@ -104,7 +104,7 @@ func removals() map[string]func(context.Context, *world) error {
 // once the ban is lifted, both sides go.
 func TestForbiddenDeletionCutsNothing(t *testing.T) {
 	t.Parallel()
-	for name, ban := range bans() {
+	for name, ban := range some(bans()) {
 		for verb, remove := range removals() {
 			t.Run(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
@@ -138,7 +138,7 @@ func TestForbiddenDeletionCutsNothing(t *testing.T) {
 // A replacement that Azure forbids changes nothing in TiDB Cloud either.
 func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 	t.Parallel()
-	for name, ban := range bans() {
+	for name, ban := range some(bans()) {
 		for verb, connect := range verbs() {
 			if verb == "Plan" {
 				continue

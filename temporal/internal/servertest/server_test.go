@@ -41,6 +41,7 @@ func startServer(t *testing.T, file, address string) *server {
 	s := &server{address: address, ended: make(chan struct{}), process: exec.Command("temporal", "server", "start-dev",
 		"--headless", "--log-level", "error", "--ip", host, "--port", port, "--db-filename", file)}
 	s.process.Env = append(os.Environ(), "TEMPORAL_VERSION_CHECK_DISABLED=1") // it would ask the Internet
+	s.process.Env = append(s.process.Env, "GOMAXPROCS=1")
 	s.process.Stdout, s.process.Stderr = &said, &said
 	if err := s.process.Start(); err != nil {
 		t.Fatal(err)

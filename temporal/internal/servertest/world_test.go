@@ -243,7 +243,7 @@ func (w *world) untilOf(ctx context.Context, key string, right func(temporal.Sta
 			return status
 		}
 		select {
-		case <-time.After(200 * time.Millisecond):
+		case <-time.After(400 * time.Millisecond):
 		case <-ctx.Done():
 			members, _ := w.fleets.Members(context.Background(), key, &temporal.MembersFilter{Unready: true, Limit: 3})
 			w.t.Fatalf("%v, last %+v, %v, %+v", ctx.Err(), status, err, members)
