@@ -88,7 +88,7 @@ func TestFleetLooksNow(t *testing.T) {
 func TestFleetGoesOnAfterAnOutage(t *testing.T) {
 	t.Parallel()
 	for _, length := range []time.Duration{5 * time.Minute, 2 * time.Hour} {
-		for _, host := range []string{azureHost, tidbHost, ""} { // the last stands for both
+		for _, host := range some(map[string]string{"Azure": azureHost, "TiDB Cloud": tidbHost, "All": ""}) {
 			t.Run(host+" "+length.String(), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {

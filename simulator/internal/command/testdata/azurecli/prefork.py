@@ -11,21 +11,9 @@ import runpy
 import sys
 import tempfile
 
-from azure.cli.core import get_default_cli
 from azure.cli.core.profiles import ResourceType, _shared
 
 _shared.AZURE_API_PROFILES["latest"][ResourceType.MGMT_NETWORK] = "2022-07-01"
-
-
-def load():
-    """Asks for help about a command of each module, which loads the module."""
-    printed, sys.stdout = sys.stdout, open(os.devnull, "w")
-    for group in ("account", "group", "network private-endpoint", "network private-dns zone", "storage account"):
-        try:
-            get_default_cli().invoke(group.split() + ["list", "--help"])
-        except SystemExit:
-            pass
-    sys.stdout = printed
 
 
 def learn(names):
@@ -71,5 +59,4 @@ def serve():
 
 # A command ends before it needs a collection, which would copy all pages of the parent.
 gc.disable()
-load()
 serve()
