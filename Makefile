@@ -46,7 +46,7 @@ golden: ### rewrite the golden transcripts and docs/coverage.md; read the differ
 
 SEEDS ?= 50000
 chaos: ### SEEDS (50000) worlds with several faults each, drawn from seeds
-	CHAOS_SEEDS=$(SEEDS) GOGC=400 go test ./endpoint/internal/chaos -count=1 -timeout 0 -v -run 'TestChaos$$'
+	CHAOS_SEEDS=$(SEEDS) GOGC=1600 go test ./endpoint/internal/chaos -count=1 -timeout 0 -v -run 'TestChaos$$'
 
 lint: ### gofmt and go vet
 	@test -z "$$(git ls-files '*.go' | xargs gofmt -l | tee /dev/stderr)"
