@@ -50,6 +50,16 @@ func (asked identity) compare(resp *http.Response) error {
 	return nil
 }
 
+// shownBy reports whether a decoded reply is the connection that was asked for. Most requests poll
+// one, and compare would decode each reply a second time.
+func (asked identity) shownBy(decoded any) bool {
+	c, ok := decoded.(*PrivateEndpointConnection)
+	if !ok || c.PrivateEndpointConnectionID == "" {
+		return false
+	}
+	return asked.other(identity{ClusterID: c.ClusterID, NodeGroupID: c.TidbNodeGroupID, ConnectionID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID}) == ""
+}
+
 // other returns what a reply is about in place of what was asked for, or "".
 func (asked identity) other(told identity) string {
 	for _, id := range [...]struct{ what, asked, told string }{

@@ -2,6 +2,7 @@ package tidbcloud
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -73,11 +74,17 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 // fetch sends a request and decodes the reply into a T.
 func fetch[T any](ctx context.Context, c *Client, op call) (T, *http.Response, error) {
 	var value T
+	asked := op.about
+	op.about = identity{} // compared once it is decoded
 	resp, err := c.do(ctx, op)
 	if err != nil {
 		return value, nil, err
 	}
-	if err := decode(resp, &value); err != nil {
+	err = decode(resp, &value)
+	if !asked.shownBy(&value) {
+		err = cmp.Or(asked.compare(resp), err)
+	}
+	if err != nil {
 		var zero T
 		return zero, nil, newError(op, err)
 	}
