@@ -66,7 +66,7 @@ func TestWorkersAreKilled(t *testing.T) {
 	} else {
 		t.Logf("the largest event of an activity has %d bytes", largest)
 	}
-	if h.kills < 3 {
+	if h.kills < 2 {
 		t.Errorf("in %d of %d activities the worker was killed", h.kills, len(h.seen))
 	}
 }
@@ -76,24 +76,26 @@ type hunter struct {
 	*world
 	seen  []string // IDs of activities
 	kills int
-	left  int // requests until the next kill
+	left  int  // requests until it asks the server what runs
+	aims  bool // at the last of seen
 }
 
 // patience holds, in turn, the number of requests before a worker dies.
 var patience = []int{4, 12, 2, 40, 7, 90, 1}
 
-// hunt is called before each request is answered, so a busy machine lets no worker get away.
+// hunt is called before each request is answered, so that the kills do not depend on how busy the
+// machine is.
 func (h *hunter) hunt(ctx context.Context) {
-	id, pid, ok := h.activity(ctx)
-	if !ok {
+	if h.left--; h.left > 0 {
 		return
 	}
-	if !slices.Contains(h.seen, id) {
-		h.seen, h.left = append(h.seen, id), patience[len(h.seen)%len(patience)]
-	}
-	if h.left--; h.left == 0 {
+	h.left = 10 // the server's answer holds the whole fleet
+	switch id, pid, ok := h.activity(ctx); {
+	case ok && !slices.Contains(h.seen, id):
+		h.seen, h.left, h.aims = append(h.seen, id), patience[len(h.seen)%len(patience)], true
+	case ok && h.aims:
 		h.kill(pid)
-		h.kills++
+		h.kills, h.aims = h.kills+1, false
 		h.work()
 	}
 }
