@@ -11,11 +11,8 @@ import (
 // sample returns n to run every n-th case of a matrix. CI runs all of them where it plays all of
 // chaos; the race detector finds what it finds in some.
 func sample() int {
-	switch {
-	case race.Enabled:
+	if race.Enabled || os.Getenv("CHAOS_SEEDS") == "" {
 		return 12
-	case os.Getenv("CHAOS_SEEDS") == "":
-		return 4
 	}
 	return 1
 }

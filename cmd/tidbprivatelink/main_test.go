@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -30,6 +32,7 @@ func TestMain(m *testing.M) {
 		}
 		main()
 	}
+	_ = flag.Set("test.parallel", strconv.Itoa(3*runtime.GOMAXPROCS(0))) // processes wait more than they work; -parallel overrides it
 	os.Exit(m.Run())
 }
 

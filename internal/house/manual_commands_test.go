@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -84,9 +85,11 @@ func TestCommands(t *testing.T) {
 	}
 	// Commands are installed once, before the pages need them at the same time.
 	install(t, pages, bin)
+	// A page waits more than it works, so they do not count as parallel tests.
+	var reading sync.WaitGroup
+	defer reading.Wait()
 	for _, p := range pages {
-		t.Run(p.name, func(t *testing.T) {
-			t.Parallel()
+		read := func(t *testing.T) {
 			s := &session{folder: t.TempDir(), bin: bin}
 			for _, b := range p.blocks {
 				s.save(t, b)
@@ -96,7 +99,8 @@ func TestCommands(t *testing.T) {
 					}
 				}
 			}
-		})
+		}
+		reading.Go(func() { t.Run(p.name, read) })
 	}
 }
 

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/tidb-azure/tidbprivatelink/internal/race"
 )
 
 var (
@@ -36,10 +34,8 @@ func chaosSeeds(t *testing.T) (full, most uint64) {
 			t.Fatalf("CHAOS_SEEDS=%s: use a number or covered", text)
 		}
 		return n, n
-	case race.Enabled:
-		return 75, 75
 	}
-	return 200, 200
+	return 75, 75
 }
 
 // chaosCoverage is the number of seeds from which on every kind of fault must have met every

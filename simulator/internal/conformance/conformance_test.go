@@ -1,12 +1,11 @@
 package conformance
 
 import (
+	"flag"
 	"os"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/tidb-azure/tidbprivatelink/internal/race"
 )
 
 // floors are the scores of TestConformance over all recordings, in percent. Raise them
@@ -33,6 +32,9 @@ var (
 // must be there. -v shows the score, what is not covered and everything that differs.
 func TestConformance(t *testing.T) {
 	t.Parallel()
+	if flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("thousands of interactions take seconds: name the test with -run, as CI does")
+	}
 	recordings := loadRecordings(t)
 	if len(recordings) == 0 {
 		const missing = "no recordings; they come from the tests of clients, such as sigs.k8s.io/cloud-provider-azure/pkg/azclient: make conformance"
@@ -40,9 +42,6 @@ func TestConformance(t *testing.T) {
 			t.Fatal(missing)
 		}
 		t.Skip(missing)
-	}
-	if race.Enabled { // a replay is a single goroutine
-		t.Skip("no race can be found: run it without the race detector")
 	}
 	var total score
 	folders := map[string]*score{}
