@@ -1,9 +1,13 @@
 package tidbcloud_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -66,5 +70,29 @@ func TestWaitMeetsAReplyAboutAnotherConnection(t *testing.T) {
 	}
 	if _, err := poller.Poll(t.Context()); err != nil || !poller.Done() {
 		t.Errorf("the poller cannot go on: %v", err)
+	}
+}
+
+// The span of a method fails with a reply about something else.
+func TestSpanTellsOfAReplyAboutSomethingElse(t *testing.T) {
+	t.Parallel()
+	failures := map[string]string{}
+	provider := tracing.NewProvider(func(string, string) tracing.Tracer {
+		return tracing.NewTracer(func(ctx context.Context, span string, _ *tracing.SpanOptions) (context.Context, tracing.Span) {
+			return ctx, tracing.NewSpan(tracing.SpanImpl{SetStatus: func(_ tracing.SpanStatus, text string) { failures[span] = text }})
+		}, nil)
+	}, nil)
+	credential, err := tidbcloud.NewCredential("public", "private")
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{
+		ClientOptions: azcore.ClientOptions{Transport: replies(reply{Body: `{"clusterId":"9"}`}), TracingProvider: provider},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.GetCluster(t.Context(), clusterID, nil); !strings.Contains(failures["Client.GetCluster"], "about cluster 9") {
+		t.Errorf("error %v, but the spans have %q", err, failures)
 	}
 }

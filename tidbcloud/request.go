@@ -21,6 +21,7 @@ type call struct {
 	query    url.Values // nil for none
 	body     any        // nil for none
 	about    identity   // with which a successful reply is compared
+	into     any        // what a successful reply is decoded into; nil for nothing
 	creates  bool       // must not be executed twice
 	secret   Password   // in the body, must not be in errors
 	unsure   *bool      // set if a try may have been executed although it did not succeed; nil if nobody asks
@@ -58,7 +59,7 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 		return nil, newError(op, err)
 	}
 	if succeeded(resp) {
-		if err := op.about.compare(resp); err != nil {
+		if err := op.read(resp); err != nil {
 			return nil, newError(op, err)
 		}
 		return resp, nil
@@ -74,21 +75,24 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 // fetch sends a request and decodes the reply into a T.
 func fetch[T any](ctx context.Context, c *Client, op call) (T, *http.Response, error) {
 	var value T
-	asked := op.about
-	op.about = identity{} // compared once it is decoded
+	op.into = &value
 	resp, err := c.do(ctx, op)
 	if err != nil {
-		return value, nil, err
-	}
-	err = decode(resp, &value)
-	if !asked.shownBy(&value) {
-		err = cmp.Or(asked.compare(resp), err)
-	}
-	if err != nil {
 		var zero T
-		return zero, nil, newError(op, err)
+		return zero, nil, err
 	}
 	return value, resp, nil
+}
+
+// read decodes a successful reply and compares it with what was asked for.
+func (op call) read(resp *http.Response) (err error) {
+	if op.into != nil {
+		err = decode(resp, op.into)
+	}
+	if op.about.shownBy(op.into) {
+		return err
+	}
+	return cmp.Or(op.about.compare(resp), err)
 }
 
 // decode reads the JSON object of a successful reply. It ignores unknown fields, which the API
