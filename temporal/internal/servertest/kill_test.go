@@ -66,7 +66,7 @@ func TestWorkersAreKilled(t *testing.T) {
 	} else {
 		t.Logf("the largest event of an activity has %d bytes", largest)
 	}
-	if h.kills < 2 {
+	if h.kills < 3 {
 		t.Errorf("in %d of %d activities the worker was killed", h.kills, len(h.seen))
 	}
 }
