@@ -57,7 +57,7 @@ func read(folder string) map[string][]byte {
 }
 
 // compressed returns the files with gzip, by name.
-func compressed() map[string][]byte {
+var compressed = sync.OnceValue(func() map[string][]byte {
 	files := map[string][]byte{}
 	for name, content := range Files() {
 		var b bytes.Buffer
@@ -70,12 +70,11 @@ func compressed() map[string][]byte {
 		files[name] = b.Bytes()
 	}
 	return files
-}
+})
 
 // Handler serves index.html for paths that end with a slash, and else the file that
 // the path's last segment names, with gzip for clients that accept it.
 func Handler() http.Handler {
-	compressed := sync.OnceValue(compressed)
 	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		name := path.Base(r.URL.Path)
 		if strings.HasSuffix(r.URL.Path, "/") {
