@@ -29,10 +29,10 @@ func trusting(t *testing.T, env []string) *http.Client {
 	return client
 }
 
-// command carries out a command of a server's control API that takes no arguments.
-func command(t *testing.T, env []string, name string) {
+// command carries out a command of a server's control API. Its arguments are JSON, or "".
+func command(t *testing.T, env []string, name, arguments string) {
 	t.Helper()
-	reply, err := trusting(t, env).Post(valueOf(env, "PRIVATELINKSIM_URL")+"/_sim/commands/"+name, "application/json", nil)
+	reply, err := trusting(t, env).Post(valueOf(env, "PRIVATELINKSIM_URL")+"/_sim/commands/"+name, "application/json", strings.NewReader(arguments))
 	if err != nil {
 		t.Fatal(err)
 	}

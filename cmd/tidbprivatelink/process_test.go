@@ -36,8 +36,8 @@ func codeOf(t *testing.T, err error, c *exec.Cmd) int {
 }
 
 // signalAt starts a process, sends it a signal once its progress shows a line, and
-// returns its exit code and all that it wrote to stderr.
-func signalAt(t *testing.T, c *exec.Cmd, line string, signal os.Signal) (int, string) {
+// returns its exit code and all that it wrote to stderr. It passes each line to read.
+func signalAt(t *testing.T, c *exec.Cmd, line string, signal os.Signal, read func(string)) (int, string) {
 	t.Helper()
 	log, err := c.StderrPipe()
 	if err != nil {
@@ -50,6 +50,7 @@ func signalAt(t *testing.T, c *exec.Cmd, line string, signal os.Signal) (int, st
 	sent := false
 	for lines := bufio.NewScanner(log); lines.Scan(); {
 		all.WriteString(lines.Text() + "\n")
+		read(lines.Text())
 		if !sent && strings.Contains(lines.Text(), line) {
 			sent = true
 			if err := c.Process.Signal(signal); err != nil {
@@ -72,7 +73,7 @@ func TestSignals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			args := []string{"connect", "orders", "--simulator=" + filepath.Join(t.TempDir(), "my world.json")}
-			code, log := signalAt(t, process(t, nil, args...), "accept", signal)
+			code, log := signalAt(t, process(t, nil, args...), "accept", signal, func(string) {})
 			again := "tidbprivatelink connect orders '" + args[2] + "'\n"
 			if code != exitInterrupted || !strings.HasSuffix(log, again) {
 				t.Fatalf("exit code %d, want 130 and how to go on, %s; it wrote\n%s", code, again, log)
@@ -141,11 +142,15 @@ func TestCredentials(t *testing.T) {
 	network(t, env)
 	subnet := "/subscriptions/" + valueOf(env, envSubscription) + "/resourceGroups/network/providers/Microsoft.Network/virtualNetworks/vnet/subnets/default"
 	connect := []string{"connect", "orders", "--subnet", subnet}
-	code, log := signalAt(t, process(t, env, connect...), "accept", os.Interrupt)
+	command(t, env, "Pause", "") // so the endpoint is still Pending for the plan, however late that runs
+	code, log := signalAt(t, process(t, env, connect...), "accept", os.Interrupt, func(line string) {
+		if strings.HasSuffix(line, "Updating") {
+			command(t, env, "Advance", `{"duration":"1m"}`)
+		}
+	})
 	if code != exitInterrupted || !strings.Contains(log, "tidbprivatelink connect orders --subnet /subscriptions/") {
 		t.Fatalf("exit code %d after\n%s", code, log)
 	}
-	command(t, env, "Pause") // the endpoint is ACTIVE in 3 s
 	for _, test := range []struct {
 		line []string
 		code int
@@ -163,7 +168,7 @@ func TestCredentials(t *testing.T) {
 		var log bytes.Buffer
 		c.Stderr = &log
 		out, err := c.Output()
-		command(t, env, "Resume")
+		command(t, env, "Resume", "")
 		if code := codeOf(t, err, c); code != test.code || !strings.Contains(string(out), test.out) {
 			t.Errorf("%v: exit code %d, want %d with %q; it wrote\n%s%s", test.line, code, test.code, test.out, out, log.String())
 		}
