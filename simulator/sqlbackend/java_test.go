@@ -41,8 +41,11 @@ func javaQueries(t *testing.T, driver, url, how string) *exec.Cmd {
 		url += "&useSsl=true"
 	}
 	// A pool that has been idle for half a second tests a connection before it lends it.
-	return exec.Command("java", "-Dcom.zaxxer.hikari.aliveBypassWindowMs=-1", "-cp", strings.Join(append(jars, found[0]), ":"), "testdata/Queries.java", url, how)
+	return exec.Command("java", shortRun, "-Dcom.zaxxer.hikari.aliveBypassWindowMs=-1", "-cp", strings.Join(append(jars, found[0]), ":"), "testdata/Queries.java", url, how)
 }
+
+// shortRun keeps Java from optimizing a program that ends after a few queries.
+const shortRun = "-XX:TieredStopAtLevel=1"
 
 // trustStore returns a Java key store with the CA certificate of a file, and its password.
 func trustStore(t *testing.T, ca string) (path, password string) {
@@ -51,7 +54,7 @@ func trustStore(t *testing.T, ca string) (path, password string) {
 		t.Skip(err)
 	}
 	path, password = filepath.Join(t.TempDir(), "trust.store"), "changeit"
-	if out, err := exec.CommandContext(t.Context(), "keytool", "-importcert", "-noprompt", "-alias", "tidb", "-file", ca, "-keystore", path, "-storepass", password).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "keytool", "-J"+shortRun, "-importcert", "-noprompt", "-alias", "tidb", "-file", ca, "-keystore", path, "-storepass", password).CombinedOutput(); err != nil {
 		t.Fatalf("keytool: %v\n%s", err, out)
 	}
 	return path, password

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/profiler"
 	"github.com/chromedp/chromedp"
 
@@ -63,6 +64,10 @@ func TestAccessible(t *testing.T) {
 	}
 	w, fragments := rich(t)
 	b := open(t, w.page(""))
+	b.run(chromedp.ActionFunc(func(ctx context.Context) error {
+		_, err := page.AddScriptToEvaluateOnNewDocument(string(axe)).Do(ctx)
+		return err
+	}))
 	for i, fragment := range fragments {
 		for j, scheme := range []string{"light", "dark"} {
 			for _, width := range [][]int64{{1280}, {360}}[(i+j)%2] { // each look takes seconds
@@ -80,7 +85,6 @@ func TestAccessible(t *testing.T) {
 				if axe == nil {
 					continue
 				}
-				b.eval(string(axe)+";0", nil)
 				var violations []struct {
 					ID, Help string
 					Nodes    []struct{ HTML string }

@@ -44,10 +44,11 @@ func TestAzureCLI(t *testing.T) {
 		}
 		az.program = []string{debianPython, filepath.Join("testdata", "azurecli", "debian.py")}
 	}
-	for _, args := range [][]string{
+	for _, args := range [][]string{ // these run as people run them, each from the start
 		{"cloud", "register", "-n", "simulator", "--endpoint-resource-manager", env["ARM_ENDPOINT"], "--suffix-storage-endpoint", "core.windows.net"},
 		{"cloud", "set", "-n", "simulator"},
 		{"login", "--service-principal", "-u", d.clientID, "-p", d.clientSecret, "--tenant", d.tenant},
+		{"network", "private-endpoint", "list"},
 	} {
 		if _, message, status := az.run(t, args...); status != 0 {
 			t.Fatalf("az %s: exit %d\n%s", args[0], status, message)
@@ -64,9 +65,7 @@ func TestAzureCLI(t *testing.T) {
 			defer func() { <-places }()
 			t.Run(name, func(t *testing.T) {
 				az := az.copy(t)
-				if name != "page" { // one script runs as people run it, each command from the start
-					az.prefork(t)
-				}
+				az.prefork(t)
 				do(t, az)
 			})
 		})
