@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/race"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -79,7 +80,11 @@ func TestImpossibleSpecsAreNamed(t *testing.T) {
 // end what the last ones ask for.
 func TestAnySequenceOfChanges(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(60) {
+	seeds := uint64(60)
+	if race.Enabled {
+		seeds = 10 // CI plays all of them without it
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { changeAtRandom(t, rand.New(rand.NewPCG(seed, 0))) })
