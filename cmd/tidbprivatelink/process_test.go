@@ -151,6 +151,7 @@ func TestCredentials(t *testing.T) {
 	if code != exitInterrupted || !strings.Contains(log, "tidbprivatelink connect orders --subnet /subscriptions/") {
 		t.Fatalf("exit code %d after\n%s", code, log)
 	}
+	command(t, env, "Advance", `{"duration":"1m"}`) // its looks may have used up the API key's minute
 	for _, test := range []struct {
 		line []string
 		code int
