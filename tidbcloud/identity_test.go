@@ -82,16 +82,9 @@ func TestSpanTellsOfAReplyAboutSomethingElse(t *testing.T) {
 			return ctx, tracing.NewSpan(tracing.SpanImpl{SetStatus: func(_ tracing.SpanStatus, text string) { failures[span] = text }})
 		}, nil)
 	}, nil)
-	credential, err := tidbcloud.NewCredential("public", "private")
-	if err != nil {
-		t.Fatal(err)
-	}
-	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{
+	client := mustClient(t, &tidbcloud.ClientOptions{
 		ClientOptions: azcore.ClientOptions{Transport: replies(reply{Body: `{"clusterId":"9"}`}), TracingProvider: provider},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	if _, err := client.GetCluster(t.Context(), clusterID, nil); !strings.Contains(failures["Client.GetCluster"], "about cluster 9") {
 		t.Errorf("error %v, but the spans have %q", err, failures)
 	}
