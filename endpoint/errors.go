@@ -36,11 +36,32 @@ var (
 	ErrTemporary = failure.ErrTemporary
 	// ErrMismatch: what exists is not what was asked for: another region, service
 	// or cloud.
-	ErrMismatch = errors.New("mismatch")
+	ErrMismatch = failure.ErrMismatch
 	// ErrUnusable: only deleting and creating again helps.
-	ErrUnusable = errors.New("unusable")
+	ErrUnusable = failure.ErrUnusable
 	// ErrNotVerified: a check of a [Report] failed.
-	ErrNotVerified = errors.New("not verified")
+	ErrNotVerified = failure.ErrNotVerified
+	// ErrRateLimited means that a cloud is throttling requests.
+	ErrRateLimited = failure.ErrRateLimited
+	// ErrConflict means that another client changed the resource after it was read.
+	ErrConflict = failure.ErrConflict
+	// ErrFailed means that a cloud accepted an operation, which then failed.
+	ErrFailed = failure.ErrFailed
+	// ErrInvalidState means that the state of a resource does not allow the operation. For example,
+	// the cluster is paused or the subscription is disabled.
+	ErrInvalidState = failure.ErrInvalidState
+	// ErrLocked means that an Azure management lock forbids the operation.
+	ErrLocked = failure.ErrLocked
+	// ErrInUse means that the requested IP address, name or ID is taken.
+	ErrInUse = failure.ErrInUse
+	// ErrExhausted means that the subnet is full or a quota has been reached.
+	ErrExhausted = failure.ErrExhausted
+	// ErrRejected means that a cloud rejected the request for a reason that has no other sentinel.
+	ErrRejected = failure.ErrRejected
+	// ErrInterrupted means that the context ended before the operation did. Nothing was rolled back.
+	ErrInterrupted = failure.ErrInterrupted
+	// ErrUnexpected matches the errors that match no other sentinel, such as a panic in a callback.
+	ErrUnexpected = failure.ErrUnexpected
 )
 
 // Origin is the cloud that an error comes from: the string "azure" or "tidbcloud".
@@ -71,6 +92,9 @@ func PossibleOriginValues() []Origin { return []Origin{OriginAzure, OriginTiDBCl
 // and Unwrap returns Err. RemedyIn(names map[[Term]]string) string returns Remedy with other
 // names than those in Go; what has none is left out, so nil gives plain words. Do not depend on
 // the wording. No field holds a secret.
+//
+// The method Code returns the [Code] that identifies the cause, and is never empty. The method Is
+// lets errors.Is match that code. Every error also matches at least one sentinel of this package.
 //
 // When a request failed, the cause is the error of the client that sent it, and the
 // *azcore.ResponseError below is reached with errors.As.
@@ -181,6 +205,17 @@ func (l problemList) Unwrap() []error {
 		all[i] = besideLasting{problem}
 	}
 	return all
+}
+
+// As sets a [Code] to the code of the first permanent problem, or of the first problem if all are
+// transient.
+func (l problemList) As(target any) bool {
+	code, ok := target.(*Code)
+	if ok {
+		permanent := slices.IndexFunc(l, func(problem error) bool { return !errors.Is(problem, ErrTemporary) })
+		*code = CodeOf(l[max(permanent, 0)])
+	}
+	return ok
 }
 
 // besideLasting is a problem that does not make its list temporary.

@@ -15,14 +15,18 @@ type savedError struct {
 	Remedy   string   `json:",omitempty"`
 	Advice   Advice   `json:",omitempty"`
 	Is       []string `json:",omitempty"`
+	Code     Code     `json:",omitempty"` // omitted if the sentinels imply it
 	cause    error    // not encoded
 }
 
-// sentinels are those of the package, by the name that they are encoded with.
+// sentinels are those of the package, by the name that they are encoded with. ErrUnexpected
+// is not encoded, because it follows from the absence of the others.
 func sentinels() map[string]error {
 	return map[string]error{
 		"Authentication": ErrAuthentication, "InvalidArgument": ErrInvalidArgument, "Mismatch": ErrMismatch, "NotFound": ErrNotFound, "NotVerified": ErrNotVerified,
 		"Permission": ErrPermission, "Temporary": ErrTemporary, "Unusable": ErrUnusable,
+		"Conflict": ErrConflict, "Exhausted": ErrExhausted, "Failed": ErrFailed, "InUse": ErrInUse, "Interrupted": ErrInterrupted,
+		"InvalidState": ErrInvalidState, "Locked": ErrLocked, "RateLimited": ErrRateLimited, "Rejected": ErrRejected,
 	}
 }
 
@@ -41,6 +45,9 @@ func saveError(err error) *savedError {
 		}
 	}
 	slices.Sort(saved.Is)
+	if code := CodeOf(err); code != (&Error{Err: saved.decodedCause()}).Code() {
+		saved.Code = code
+	}
 	return saved
 }
 
@@ -49,9 +56,17 @@ func (s *savedError) load() error {
 	if s == nil {
 		return nil
 	}
+	return &Error{Op: s.Op, Origin: s.Origin, Resource: s.Resource, Found: s.Found, Remedy: s.Remedy, Advice: s.Advice, Err: cmp.Or(s.cause, s.decodedCause())}
+}
+
+// decodedCause returns an error that matches the saved code and sentinels, or nil if there are none.
+func (s *savedError) decodedCause() error {
 	var matched []error
+	if s.Code != "" {
+		matched = append(matched, s.Code)
+	}
 	for _, name := range s.Is {
 		matched = append(matched, sentinels()[name])
 	}
-	return &Error{Op: s.Op, Origin: s.Origin, Resource: s.Resource, Found: s.Found, Remedy: s.Remedy, Advice: s.Advice, Err: cmp.Or(s.cause, errors.Join(matched...))}
+	return errors.Join(matched...)
 }

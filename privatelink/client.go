@@ -13,6 +13,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -102,6 +103,10 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	client.raw = raw
 	return client, nil
 }
+
+// Tracer returns the tracer that the client created from the TracingProvider of its options. Without
+// a provider, the tracer does nothing.
+func (c *Client) Tracer() tracing.Tracer { return c.raw.Tracer() }
 
 // Format writes a fixed text for every verb, because printing the credential could
 // reveal a secret.

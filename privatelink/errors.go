@@ -71,6 +71,9 @@ var (
 // endpoint.Term lists, and RemedyIn(nil) in plain words. Do not depend on the wording. No field
 // holds a secret.
 //
+// The method Code returns a stable code for the cause, and the method Is lets errors.Is match that
+// code. Package endpoint lists the codes and exports a sentinel for each of them.
+//
 // The reply behind it, if there is one, is reached with errors.As and
 // *azcore.ResponseError.
 type Error = failure.Error

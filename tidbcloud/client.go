@@ -8,6 +8,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/internal/version"
@@ -100,6 +101,10 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 	}
 	return &Client{azure: azure, base: endpoint.String() + basePath}, nil
 }
+
+// Tracer returns the tracer that the client created from the TracingProvider of its options. Without
+// a provider, the tracer does nothing.
+func (c *Client) Tracer() tracing.Tracer { return c.azure.Tracer() }
 
 // parseEndpoint returns the scheme and host of an endpoint option.
 func parseEndpoint(endpoint string, allowHTTP bool) (*url.URL, error) {

@@ -65,6 +65,9 @@ var (
 // endpoint.Term lists, and RemedyIn(nil) in plain words. Do not depend on the wording. No field
 // holds a secret.
 //
+// The method Code returns a stable code for the cause, and the method Is lets errors.Is match that
+// code. Package endpoint lists the codes and exports a sentinel for each of them.
+//
 // If the service refused, the *azcore.ResponseError is reached with errors.As: its
 // ErrorCode is the code in the reply's body, a small google.rpc.Code (API
 // description) or an eight-digit TiDB Cloud code such as 49900007 (documented),

@@ -25,6 +25,19 @@ var (
 	ErrFailed = errors.New("operation failed")
 	// ErrTemporary: the cause may pass by itself, so the same call may succeed later.
 	ErrTemporary = errors.New("transient error")
+
+	// Package endpoint documents the remaining sentinels.
+
+	ErrMismatch     = errors.New("mismatch")
+	ErrUnusable     = errors.New("unusable")
+	ErrNotVerified  = errors.New("not verified")
+	ErrInvalidState = errors.New("invalid state")
+	ErrLocked       = errors.New("locked")
+	ErrInUse        = errors.New("already in use")
+	ErrExhausted    = errors.New("resource exhausted")
+	ErrRejected     = errors.New("request rejected")
+	ErrInterrupted  = errors.New("interrupted")
+	ErrUnexpected   = errors.New("unexpected error")
 )
 
 // ErrNotShown: a reply is about something else than what was asked for, so it shows neither

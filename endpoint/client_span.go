@@ -1,0 +1,42 @@
+package endpoint
+
+import (
+	"context"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/version"
+)
+
+const moduleName = "github.com/tidb-azure/tidbprivatelink/endpoint"
+
+// tracer returns the tracer of the client's options. Without one it returns the tracer of an
+// underlying client, so that the spans of that client still have a common parent.
+func (c *Client) tracer() tracing.Tracer {
+	if own := c.options.TracingProvider.NewTracer(moduleName, version.Module); own.Enabled() {
+		return own
+	}
+	if tidb := c.tidb.Tracer(); tidb.Enabled() {
+		return tidb
+	}
+	return c.azure.Tracer()
+}
+
+// startSpan starts the span of a public operation. Defer the returned function with the address of
+// the operation's error:
+//
+//	ctx, end := c.startSpan(ctx, "Client.Connect")
+//	defer end(&err)
+//
+// It does not use azcore's runtime.StartSpan, which would suppress the spans of the API calls.
+func (c *Client) startSpan(ctx context.Context, name string) (context.Context, func(*error)) {
+	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
+	return ctx, func(err *error) {
+		if *err != nil {
+			span.SetAttributes(tracing.Attribute{Key: "error.type", Value: string(CodeOf(*err))})
+			span.SetStatus(tracing.SpanStatusError, failure.Plain(problem(*err)))
+		}
+		span.End()
+	}
+}
