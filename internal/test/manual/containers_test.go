@@ -1,4 +1,4 @@
-package house
+package manual
 
 import (
 	"os"
@@ -8,26 +8,31 @@ import (
 	"strings"
 	"testing"
 
-	"go.yaml.in/yaml/v3"
+	"gopkg.in/yaml.v3"
 )
 
-// containers is the folder of the files that start the simulator beside a program.
+// containers is the directory of the examples that run the simulator in a container.
 var containers = filepath.Join(root, "examples", "containers")
 
-// TestWorkflow checks the jobs of GitHub Actions as GitHub would read them: the users' and our own.
+// TestWorkflow runs actionlint on the example workflow and on this repository's workflows.
 func TestWorkflow(t *testing.T) {
 	t.Parallel()
 	linter, err := exec.LookPath("actionlint")
 	if err != nil {
 		t.Skip(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), linter, filepath.Join(containers, "github-actions.yaml"), filepath.Join(root, ".github/workflows/ci.yml")).CombinedOutput(); err != nil {
+	workflows, err := filepath.Glob(filepath.Join(root, ".github/workflows/*.yml"))
+	if err != nil || len(workflows) == 0 {
+		t.Fatalf("no workflows in .github/workflows: %v", err)
+	}
+	workflows = append(workflows, filepath.Join(containers, "github-actions.yaml"))
+	if out, err := exec.CommandContext(t.Context(), linter, workflows...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
 
-// TestComposeFile checks that both containers share the folder that the Dockerfile names, that the
-// server has the name of its certificate, and that the Dockerfile is where the image is built.
+// TestComposeFile checks that the Compose file matches the Dockerfile: both containers mount its
+// volume, and the simulator's service name is the host name in its certificate.
 func TestComposeFile(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(filepath.Join(containers, "compose.yaml"))

@@ -1,4 +1,4 @@
-package house
+package manual
 
 import (
 	"io/fs"
@@ -7,7 +7,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testhome"
 )
+
+// root is the root directory of the repository.
+const root = "../../.."
+
+func TestMain(m *testing.M) { os.Exit(testhome.Run(m)) }
 
 // page is a Markdown file of the manual.
 type page struct {

@@ -1,4 +1,4 @@
-package house
+package manual
 
 import (
 	"bufio"
@@ -275,7 +275,7 @@ func (s *session) run(t *testing.T, c command) {
 		return
 	case strings.HasPrefix(line, "python3 "):
 		if _, err := exec.LookPath("python3"); err != nil {
-			t.Logf("not run: %s: %v", line, err)
+			t.Run("python3", func(t *testing.T) { t.Skipf("%s: %v", line, err) })
 			return
 		}
 	}

@@ -1,4 +1,4 @@
-package house
+package architecture
 
 import (
 	"io/fs"
@@ -7,11 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/tidb-azure/tidbprivatelink/internal/testhome"
 )
-
-func TestMain(m *testing.M) { os.Exit(testhome.Run(m)) }
 
 // startsProgram matches a call that starts a process, and captures the program.
 var startsProgram = regexp.MustCompile(`(?:exec\.Command\(|exec\.CommandContext\([^,]+, |chromedp\.ExecPath\()([^,)]+)`)

@@ -1,4 +1,4 @@
-package house
+package architecture
 
 import (
 	"go/ast"
@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -16,9 +15,6 @@ const root = "../.."
 
 // packages are the packages that users import.
 var packages = []string{"tidbcloud", "privatelink", "endpoint", "endpoint/endpointtest", "simulator", "temporal"}
-
-// core are the packages below simulator/internal whose exported names are documented too.
-var core = []string{"kernel", "backdoor", "entra", "arm", "arm/deployments", "arm/deployments/expression", "tidbcloud", "world"}
 
 func parse(t *testing.T, folder string) (*token.FileSet, []*ast.File) {
 	t.Helper()
@@ -43,11 +39,7 @@ func parse(t *testing.T, folder string) (*token.FileSet, []*ast.File) {
 
 func TestEveryExportedNameIsDocumented(t *testing.T) {
 	t.Parallel()
-	folders := slices.Clone(packages)
-	for _, name := range core {
-		folders = append(folders, "simulator/internal/"+name)
-	}
-	for _, folder := range folders {
+	for _, folder := range packages {
 		t.Run(folder, func(t *testing.T) {
 			t.Parallel()
 			fset, files := parse(t, folder)

@@ -1,4 +1,4 @@
-package house
+package manual
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// TestSavedFormat checks that the manual names the format in which worlds are saved.
+// TestSavedFormat checks that the manual documents the current format of state files.
 func TestSavedFormat(t *testing.T) {
 	t.Parallel()
 	var world bytes.Buffer

@@ -1,4 +1,4 @@
-package house
+package manual
 
 import (
 	"fmt"
@@ -14,12 +14,12 @@ var (
 	codeSpan   = regexp.MustCompile("`([^`\n]+)`")
 	assignment = regexp.MustCompile(`^([A-Z_]+)=\S*$`)
 	testName   = regexp.MustCompile(`^(Test|Fuzz|Benchmark|Example)\w+$`)
-	// ours matches commands whose files, flags and tests this repository has.
+	// ours matches commands that refer to files, flags and tests in this repository.
 	ours = regexp.MustCompile(`^([A-Z_]+=\S* )*(go (-C|run|test|install) |make |\.ci/)`)
 )
 
-// TestNamedInTheManual checks the commands between backquotes, in tables for example, and
-// that each test stands in the last folder that was named before it.
+// TestNamedInTheManual checks the commands in inline code, and that each test that a page
+// mentions exists in the directory that was mentioned last before it.
 func TestNamedInTheManual(t *testing.T) {
 	t.Parallel()
 	for _, p := range manual(t) {
@@ -142,7 +142,7 @@ func checkGo(folder, verb string, arguments, variables []string) (problems []str
 		case verb == "run" && isFlag && !strings.Contains(source.String(), `"`+strings.TrimPrefix(flag, "-")+`"`) && !strings.Contains(source.String(), "command.Main("):
 			problems = append(problems, "there is no flag "+word)
 		case verb == "test" && (flag == "run" || flag == "bench") && isFlag && i+1 < len(arguments):
-			// The package may stand behind the pattern.
+			// The package may follow the pattern.
 			pattern := arguments[i+1]
 			for _, later := range arguments[i+2:] {
 				if later == "." || strings.HasPrefix(later, "./") {

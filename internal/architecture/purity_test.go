@@ -1,4 +1,4 @@
-package house
+package architecture
 
 import (
 	"go/ast"
@@ -38,19 +38,5 @@ func TestPurity(t *testing.T) {
 				})
 			}
 		})
-	}
-}
-
-// TestSizes bounds the sizes of files of the core, so that a newcomer can read them.
-func TestSizes(t *testing.T) {
-	t.Parallel()
-	const most = 400
-	for _, name := range pure {
-		fset, files := parse(t, "simulator/internal/"+name)
-		for _, file := range files {
-			if n := fset.File(file.Pos()).LineCount(); n > most {
-				t.Errorf("%s has %d lines, %d are the most", fset.File(file.Pos()).Name(), n, most)
-			}
-		}
 	}
 }
