@@ -35,11 +35,13 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	// Without access to the network interface, only the registration shows a dynamic address.
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister
-	if v.described() && !unverified {
+	if v.described() && !unverified && s.elsewhere.ID == "" {
 		return nil
 	}
 	found, _ := describe(v.differences())
 	switch {
+	case s.elsewhere.ID != "" && v.targets:
+		found = "the alias " + e.ServiceID + " may refer to the endpoint service of " + s.elsewhere.NodeGroup.String() + ", where the endpoint is also registered"
 	case s.elsewhere.ID != "":
 		found = "cluster " + s.service.NodeGroup.Cluster + " was not found, and the endpoint is registered with " + s.elsewhere.NodeGroup.String()
 	case unverified && found == "":
@@ -72,17 +74,17 @@ func (s situation) requireProgress(action Action) error {
 	fault := &Error{Op: opConnect, Origin: OriginAzure, Resource: e.ID.String(), Remedy: checkLog}
 	switch action {
 	case ActionAccept:
-		fault.Op, fault.Origin, fault.Remedy = opAccept, OriginTiDBCloud, "find out who is deleting it from TiDB Cloud, then try again"
+		fault.Op, fault.Origin, fault.Remedy = opAccept, OriginTiDBCloud, "find out who is deleting the registration, then try again"
 		fault.Found = "TiDB Cloud shows the endpoint as " + e.Connection.Status.String() + " after it was accepted"
 		return fault
 	case ActionUnregister:
-		fault.Op, fault.Origin, fault.Remedy = opDisconnect, OriginTiDBCloud, "find out who is registering it"
-		fault.Found = "TiDB Cloud shows the endpoint as " + e.Connection.Status.String() + " after it was deleted from TiDB Cloud"
+		fault.Op, fault.Origin, fault.Remedy = opDisconnect, OriginTiDBCloud, "find out who is registering the endpoint again, then retry the deletion"
+		fault.Found = "TiDB Cloud shows the endpoint as " + e.Connection.Status.String() + " although its registration was deleted"
 		return fault
 	case ActionDeleteEndpoint:
-		fault.Op, fault.Found = opDisconnect, "its provisioning state is "+string(e.ProvisioningState)+" after it was deleted"
+		fault.Op, fault.Found = opDisconnect, "the private endpoint is in provisioning state "+string(e.ProvisioningState)+" after the request to delete it"
 	default:
-		fault.Found = "its provisioning state is " + string(e.ProvisioningState) + " after it was created"
+		fault.Found = "the private endpoint is in provisioning state " + string(e.ProvisioningState) + " after the request to create it"
 	}
 	if s.Failure != nil && s.Failure.cause != nil {
 		return s.Failure.load() // this process knows that the failure is permanent

@@ -20,7 +20,8 @@ type Fleet struct {
 	engine *fleet
 }
 
-// FleetMember is one endpoint of a [Fleet] after the last step.
+// FleetMember is one endpoint of a [Fleet] after the last step. It can be encoded as JSON and decoded
+// again. A decoded Err is an [*Error] with the same text, code and sentinels.
 type FleetMember struct {
 	Spec Spec
 	// Removing means that the endpoint is being disconnected. When it is gone, the
@@ -161,6 +162,19 @@ func (f *Fleet) Members() []FleetMember {
 		members = append(members, m.tell())
 	}
 	return members
+}
+
+// Member returns the member with an endpoint ID, and reports whether the fleet has one. The ID must be
+// complete, as [Spec.ID] returns it. Letter case is ignored.
+func (f *Fleet) Member(id privatelink.PrivateEndpointID) (FleetMember, bool) {
+	if f.engine == nil {
+		return FleetMember{}, false
+	}
+	m, ok := f.engine.members[strings.ToLower(id.String())]
+	if !ok {
+		return FleetMember{}, false
+	}
+	return m.tell(), true
 }
 
 // MarshalJSON implements [json.Marshaler]. Later versions of the package decode the

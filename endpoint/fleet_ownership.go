@@ -49,8 +49,7 @@ func (f *fleet) set(spec Spec) *member {
 	case before.Removing:
 		s := standing{Owned: before.Owned}
 		if last := before.snapshot(); !before.Cleanup && !errors.Is(before.err, ErrMismatch) {
-			halved := last.ProvisioningState == "" && last.Connection.Status.registered()
-			s.TakenBack = &takenBack{Spec: before.spec, Begun: halved || before.Deleted != tried{}, Saved: before.decoded}
+			s.TakenBack = &takenBack{Spec: before.spec, Begun: last.onlyRegistered() || before.Deleted != tried{}, Saved: before.decoded}
 		}
 		return f.start(spec, s, before)
 	case sameSpec(before.spec, spec):
@@ -72,8 +71,10 @@ func (f *fleet) remove(m *member) {
 		return
 	}
 	spec := m.spec
-	if m.Owned.Group != "" {
+	if t := m.TakenBack; m.Owned.Group != "" {
 		spec = m.Owned.Spec
+	} else if t != nil && t.Spec.NodeGroup != spec.NodeGroup {
+		spec = t.Spec // that removal is still pending, and the later spec has created nothing
 	}
 	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
 	if !m.Removing {
@@ -174,7 +175,7 @@ func (m *member) resumesRemoval(now situation) bool {
 	switch {
 	case t.Begun && (v.defect == defectMissing || v.defect == defectDeleting || v.defect == defectDead && !now.endpoint.Connection.Status.registered()):
 		return true
-	case t.Superseded || v.described() || !now.service.identified():
+	case t.Superseded && v.exists || v.described() || !now.service.identified():
 		return false
 	}
 	otherGroup := t.Spec.NodeGroup != m.spec.NodeGroup && cmp.Or(t.Spec.NodeGroup.ID, m.Owned.Group, m.service.defaultID) != now.service.NodeGroup.ID

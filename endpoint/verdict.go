@@ -162,6 +162,11 @@ func dead(status privatelink.ConnectionStatus) bool {
 	return false
 }
 
+// onlyRegistered reports whether TiDB Cloud has a registration and Azure has no private endpoint.
+func (s EndpointSnapshot) onlyRegistered() bool {
+	return s.ProvisioningState == "" && s.Connection.Status.registered()
+}
+
 // addressesDiffer reports whether both clouds show an IP address and the two differ.
 func (s EndpointSnapshot) addressesDiffer() bool {
 	return s.PrivateIPAddress != "" && s.Connection.PrivateIPAddress != "" && s.PrivateIPAddress != s.Connection.PrivateIPAddress

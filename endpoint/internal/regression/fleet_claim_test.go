@@ -123,3 +123,41 @@ func TestMemberThatOnlyHadARegistrationMoves(t *testing.T) {
 		}
 	})
 }
+
+// Only a registration is left. The caller calls Remove, Set with another node group, and one more
+// method before the next step.
+func TestRemovalOfARegistrationSurvivesAThirdCall(t *testing.T) {
+	t.Parallel()
+	for name, third := range map[string]func(*testing.T, *endpoint.Fleet, endpoint.Spec){
+		"Remove": func(_ *testing.T, fleet *endpoint.Fleet, spec endpoint.Spec) { fleet.Remove(spec.EndpointID) },
+		"Set": func(t *testing.T, fleet *endpoint.Fleet, spec endpoint.Spec) {
+			spec.Tags = map[string]string{"team": "orders"}
+			check(t, fleet.Set(spec))
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			short, named := w.Spec, w.Spec
+			short.NodeGroup.ID, named.NodeGroup.ID = "", w.addNodeGroup()
+			time.Sleep(15 * time.Minute)
+			old := w.connect(short).Connection
+			w.deleteInAzure(short.EndpointID)
+			time.Sleep(15 * time.Minute)
+			fleet := fleetOf(t, short)
+			fleet.Remove(short.EndpointID)
+			check(t, fleet.Set(named))
+			third(t, fleet, named)
+			finishSaved(t, w.Client, fleet)
+			for _, m := range fleet.Members() {
+				if m.Err != nil || m.Message != "" {
+					return
+				}
+			}
+			for _, c := range w.Simulator.Snapshot().Connections {
+				if c.ID == old.ID {
+					t.Errorf("the fleet reports nothing, and the registration that was to be removed is still %s", c.State)
+				}
+			}
+		})
+	}
+}

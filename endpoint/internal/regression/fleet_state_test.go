@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -221,6 +224,68 @@ func TestReconcileRemembersTheRegisteredEndpoint(t *testing.T) {
 		theirs := w.createInAzure(w.Spec, w.ServiceID)
 		if now := reconcile().Endpoint; !w.works(now) || now.NetworkInterfaceID != theirs.NetworkInterfaceID {
 			t.Errorf("the re-created endpoint was not kept and registered: %+v", now)
+		}
+	})
+}
+
+// The fleet still knows the service of a cluster that was deleted. A member that did not find the
+// service must not use that knowledge after a reload.
+func TestSavedMemberDoesNotReviveADeletedService(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			run(t, w.Client, fleet)
+			own := w.alias(fleet.Members()[0].Endpoint.ServiceID)
+			w.deleteInAzure(w.Spec.EndpointID)
+			other, _ := w.another(simulator.Cluster{})
+			w.connect(other)
+			w.deleteInAzure(w.Spec.EndpointID)
+			w.createInAzure(w.Spec, own)
+			_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
+			check(t, err)
+			time.Sleep(time.Hour)
+
+			fleet.Remove(w.Spec.EndpointID)
+			run(t, w.Client, fleet)
+			if m, ok := fleet.Member(w.Spec.EndpointID); !ok || !errors.Is(m.Err, endpoint.ErrMismatch) {
+				t.Errorf("the member remains: %v; its error is %v, want ErrMismatch", ok, m.Err)
+			}
+		})
+	}
+}
+
+func TestMemberWithAnErrorSurvivesJSON(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		specs, ids := several(w.Spec, 2)
+		specs[1].NodeGroup.Cluster = "1"
+		fleet := fleetOf(t, specs...)
+		finish(t, w.Client, fleet)
+		for i, id := range ids {
+			id.Name = strings.ToUpper(id.Name)
+			member, ok := fleet.Member(id)
+			if failed := member.Err != nil; !ok || failed != (i == 1) {
+				t.Fatalf("Member(%s) = %+v, %v", id.Name, member, ok)
+			}
+			encoded, err := json.Marshal(member)
+			check(t, err)
+			var decoded endpoint.FleetMember
+			check(t, json.Unmarshal(encoded, &decoded))
+			if fmt.Sprint(decoded.Err) != fmt.Sprint(member.Err) || errors.Is(decoded.Err, endpoint.ErrNotFound) != (i == 1) {
+				t.Errorf("the error %v is decoded as %v", member.Err, decoded.Err)
+			}
+			member.Err, decoded.Err = nil, nil
+			if diff := cmp.Diff(member, decoded); diff != "" {
+				t.Errorf("the decoded member differs (-want +got):\n%s", diff)
+			}
+		}
+		for _, fleet := range []*endpoint.Fleet{fleet, {}} {
+			if _, ok := fleet.Member(w.Spec.EndpointID); ok {
+				t.Error("Member found an endpoint that was never set")
+			}
 		}
 	})
 }
