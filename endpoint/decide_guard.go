@@ -71,7 +71,7 @@ func (s situation) requireProgress(action Action) error {
 	}
 	e := s.endpoint
 	const checkLog = "check the resource group's activity log in the Azure portal, then try again"
-	fault := &Error{Op: opConnect, Origin: OriginAzure, Resource: e.ID.String(), Remedy: checkLog}
+	fault := &Error{Op: opConnect, Origin: OriginAzure, Resource: e.ID.String(), Remedy: checkLog, Err: CodeChangeNotApplied}
 	switch action {
 	case ActionAccept:
 		fault.Op, fault.Origin, fault.Remedy = opAccept, OriginTiDBCloud, "find out who is deleting the registration, then try again"

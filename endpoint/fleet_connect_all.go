@@ -14,8 +14,8 @@ import (
 
 // ConnectAllOptions are the optional settings of [Client.ConnectAll].
 type ConnectAllOptions struct {
-	// Concurrency is the maximum number of requests to one cloud at a time. 0 means 16;
-	// less than zero is refused.
+	// Concurrency is the maximum number of concurrent requests to each cloud. The default is 16. It must
+	// not be negative.
 	Concurrency int
 }
 
@@ -23,7 +23,7 @@ type ConnectAllOptions struct {
 type ConnectAllResult struct {
 	// Index is the index of the spec in the slice that ConnectAll was given.
 	Index int
-	// Spec is the spec itself, with the whole ID of its endpoint.
+	// Spec is the spec, with the complete ID of its endpoint.
 	Spec Spec
 	// Endpoint is ready to use; nil if Err is not nil.
 	Endpoint *Endpoint
@@ -31,25 +31,33 @@ type ConnectAllResult struct {
 	Err error
 }
 
-// ConnectAll does for many specs what [Client.Connect] does for one, and yields one
-// result for each spec as it finishes. The specs may name any number of clusters, node
-// groups and subscriptions, in any order.
+// ConnectAll connects many endpoints as [Client.Connect] does, and yields one result for each spec as
+// it finishes. The specs may refer to any number of clusters, node groups and subscriptions, in any
+// order.
 //
 //	for result := range client.ConnectAll(ctx, specs, nil) {
 //		fmt.Println(result.Spec.EndpointID, result.Err)
 //	}
 //
-// TiDB Cloud allows 100 requests a minute (documented), so the endpoints share
-// requests: each takes one of its own, its registration, and one list of all
-// connections serves all of them. After a 429 from Azure, no request goes to that
-// subscription for as long as the reply asks.
+// TiDB Cloud allows 100 requests per minute (documented), so the endpoints share their reads. Each
+// endpoint needs one request for its registration, and one list of all connections serves every
+// endpoint. After a 429 response from Azure, no request is sent to that subscription until the
+// Retry-After time has passed.
 //
-// The error of one spec does not stop the others. Two specs for the same endpoint or
-// the same address are refused before any request, and so are more than 50,000. When the context ends, the
-// remaining specs are yielded with its error; leaving the loop stops everything as
-// well. Nothing is undone: call ConnectAll again with the same specs to go on.
+// An error for one spec does not stop the others. Two specs with the same endpoint or IP address are
+// rejected before any request is sent, and so is a call with more than 50,000 specs.
+//
+// When the context ends, the remaining specs are yielded with its error. Leaving the loop also stops
+// all work. Nothing is rolled back. To resume, call ConnectAll again with the same specs.
 func (c *Client) ConnectAll(ctx context.Context, specs []Spec, options *ConnectAllOptions) iter.Seq[ConnectAllResult] {
 	return func(yield func(ConnectAllResult) bool) {
+		var failed error // the first one, for the span
+		ctx, end := c.startSpan(ctx, "Client.ConnectAll")
+		defer end(&failed)
+		report := func(result ConnectAllResult) bool {
+			failed = cmp.Or(failed, result.Err)
+			return yield(result)
+		}
 		concurrency := 0
 		if options != nil {
 			concurrency = options.Concurrency
@@ -63,12 +71,12 @@ func (c *Client) ConnectAll(ctx context.Context, specs []Spec, options *ConnectA
 			err := joinProblems(opCheckSpec, spec.EndpointID.String(), problem, spec.NodeGroup.validate(), spec.validate(), conflicts[i])
 			if err == nil {
 				fleet.set(spec).index = i
-			} else if !yield(ConnectAllResult{Index: i, Spec: spec, Err: err}) {
+			} else if !report(ConnectAllResult{Index: i, Spec: spec, Err: err}) {
 				return
 			}
 		}
 		fleet.expect()
-		fleet.connect(ctx, yield)
+		fleet.connect(ctx, report)
 	}
 }
 
@@ -115,10 +123,10 @@ func (f *fleet) giveUp(err error, yield func(ConnectAllResult) bool) {
 	}
 }
 
-// defaultConcurrency is the default of the options Concurrency.
+// defaultConcurrency is the default of every Concurrency option.
 const defaultConcurrency = 16
 
-// concurrent returns the value of an option Concurrency, and an error for a negative one.
+// concurrent returns the value of a Concurrency option, or an error if it is negative.
 func concurrent(option string, n int) (int, error) {
 	if n < 0 {
 		return defaultConcurrency, invalidArgument(option, strconv.Itoa(n), "it is negative", "use 0 for the default")
@@ -126,12 +134,12 @@ func concurrent(option string, n int) (int, error) {
 	return cmp.Or(n, defaultConcurrency), nil
 }
 
-// maxSpecs is the most endpoints of one fleet. The limit of 100 requests a minute lets so many
-// be registered in eight hours, and they take about a gigabyte.
+// maxSpecs is the maximum size of a fleet. At 100 requests per minute, registering this many endpoints
+// takes eight hours. They need about a gigabyte of memory.
 const maxSpecs = 50_000
 
-// conflicts returns, by index, an error for each spec that contradicts another, or for all if
-// there are too many.
+// conflicts returns an error for each spec that contradicts another spec, by index. If there are too
+// many specs, every index has an error.
 func conflicts(specs []Spec) map[int]error {
 	problems := map[int]error{}
 	if len(specs) > maxSpecs {
@@ -144,7 +152,7 @@ func conflicts(specs []Spec) map[int]error {
 	report := func(field, value string, i, j int) {
 		for _, index := range []int{i, j} {
 			other := i + j - index
-			problems[index] = invalidArgument(field, value, fmt.Sprintf("spec %d has the same value", other), "remove one of the two, or correct it")
+			problems[index] = invalidArgument(field, value, fmt.Sprintf("spec %d has the same value", other), "remove or correct one of the two specs")
 		}
 	}
 	endpoints, addresses := map[string]int{}, map[string]int{}

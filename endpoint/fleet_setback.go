@@ -7,21 +7,21 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 )
 
-// FleetSetback says that a cloud keeps members of a fleet from going on: it refuses their requests,
-// fails, does not reply or does not accept the credential. The zero value means that it does not.
+// FleetSetback describes a problem in a cloud that blocks members of a fleet: throttling, an outage or
+// a rejected credential. The zero value means that there is no such problem.
 type FleetSetback struct {
-	// Since is when that began.
+	// Since is when the problem began.
 	Since time.Time `json:",omitzero"`
-	// Until is when the fleet asks the cloud again; zero if a request is under way.
+	// Until is when the fleet will retry. It is zero while a request is in progress.
 	Until time.Time `json:",omitzero"`
-	// Members is the number of members that wait for it.
+	// Members is the number of blocked members.
 	Members int `json:",omitempty"`
-	// Found is what the cloud answered last, for people.
+	// Found is the cloud's last error message. Do not depend on its wording.
 	Found string `json:",omitempty"`
 }
 
-// setback is what keeps members from going on until it passes: a cloud that refuses the
-// credential, or one that fails or is busy. The zero value is none.
+// setback is a problem that blocks all members that use a cloud: a rejected credential, an outage or
+// throttling. The zero value means that there is none.
 type setback struct {
 	Origin     Origin
 	Credential bool `json:",omitempty"`
@@ -35,8 +35,8 @@ func setbackOf(err error) setback {
 	return setback{originOf(err), credential}
 }
 
-// originOf returns the cloud of an error, or of the first of several problems. One that was decoded
-// does not tell its problems apart: then it is TiDB Cloud, which is read first.
+// originOf returns the cloud of an error, or of the first of several joined errors. A decoded error
+// has lost its joined errors, so TiDB Cloud is assumed, because it is read first.
 func originOf(err error) Origin {
 	var typed *Error
 	for errors.As(err, &typed) {
@@ -48,14 +48,14 @@ func originOf(err error) Origin {
 	return OriginTiDBCloud
 }
 
-// metSetback is a setback as the fleet has met it since a time.
+// metSetback is the start and the last message of a current setback.
 type metSetback struct {
 	Since time.Time
 	Found string `json:",omitempty"`
 }
 
-// meet records an error if it is a setback. The rate limit of TiDB Cloud counts only if the cloud
-// itself has refused a request: a fleet that uses up its minute meets it all the time.
+// meet records an error if it is a setback. TiDB Cloud's rate limit counts only if the server
+// responded with 429, because a busy fleet reaches its own limiter every minute.
 func (f *fleet) meet(err error, now time.Time) setback {
 	met := setbackOf(err)
 	var reply *azcore.ResponseError
@@ -70,7 +70,7 @@ func (f *fleet) meet(err error, now time.Time) setback {
 	return met
 }
 
-// struggles returns the setback that a member has met in its last step and goes on after.
+// struggles returns the setback that the member encountered in its last step and is still retrying.
 func (f *fleet) struggles(m *member, now time.Time) setback {
 	switch {
 	case m.blind():
@@ -78,12 +78,12 @@ func (f *fleet) struggles(m *member, now time.Time) setback {
 	case m.Refused.err != nil:
 		return f.meet(m.Refused.err, now)
 	case !m.Refused.IsZero():
-		return m.Met // a look that succeeds does not mean that the request will
+		return m.Met // a successful read does not mean that the write will succeed
 	}
 	return setback{}
 }
 
-// awaits returns the cloud that keeps a member from going on, and until when; "" if none does.
+// awaits returns the cloud that blocks a member, or "", and the time of the next attempt.
 func (f *fleet) awaits(m *member, trials map[setback]trial, now time.Time) (Origin, time.Time) {
 	_, refused := f.met[OriginTiDBCloud]
 	switch {
@@ -99,7 +99,7 @@ func (f *fleet) awaits(m *member, trials map[setback]trial, now time.Time) (Orig
 	return m.Met.Origin, later(m.Due, now)
 }
 
-// setbacks returns what keeps members from going on, by cloud, and forgets what has passed.
+// setbacks returns the current setback of each cloud, and forgets the setbacks that have ended.
 func (f *fleet) setbacks(trials map[setback]trial, now time.Time) map[Origin]FleetSetback {
 	all := map[Origin]FleetSetback{}
 	for _, m := range f.members {
