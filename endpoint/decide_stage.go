@@ -11,8 +11,7 @@ type situation struct {
 	history
 	// notFound describes what the spec refers to and a cloud does not have; nil if nothing is missing.
 	notFound error
-	// elsewhere is the endpoint's registration with another cluster. It is read only if the spec's
-	// cluster was not found.
+	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
 }
 

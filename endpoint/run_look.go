@@ -76,6 +76,9 @@ func (r *run) look(ctx context.Context) error {
 		return r.findElsewhere(ctx)
 	}
 	err := r.refreshAzure(ctx)
+	if err == nil && r.goal.keeps && r.spec.MaxReplacements > 0 {
+		err = r.findElsewhere(ctx)
+	}
 	problems := []error{serviceErr, err}
 	var state error
 	if err == nil && r.goal.preflight && r.situation().needsNew(r.spec) {
@@ -85,23 +88,6 @@ func (r *run) look(ctx context.Context) error {
 		}
 	}
 	return r.classify(problems, state)
-}
-
-// findElsewhere searches the other clusters for a registration of a dead endpoint whose cluster was
-// not found, because the cluster ID may be mistyped.
-func (r *run) findElsewhere(ctx context.Context) error {
-	r.elsewhere = Connection{}
-	if now := r.situation(); !r.ServiceGone || !dead(now.endpoint.ConnectionStatus) || now.verdict(r.spec).targets {
-		return nil
-	}
-	listed, err := r.client.listProject(ctx, r.source.reads(), "")
-	if err != nil && !errors.Is(err, ErrPermission) {
-		return err
-	}
-	if other := best(listed[r.spec.key()]); other.Status.registered() {
-		r.elsewhere = other
-	}
-	return nil
 }
 
 // lookAtService finds the service, or reads it again. If it is not found, the run goes

@@ -1,8 +1,10 @@
 package regression
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -240,4 +242,32 @@ func TestSavedFleetRegistersANewEndpointAtTheOldAddress(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Two endpoint services have the same name. A leftover registration at the first is no evidence that
+// an alias with this name refers to it.
+func TestLeftoverRegistrationDoesNotClaimAnAlias(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		first := w.alias(w.connect(w.Spec).ServiceID)
+		w.deleteInAzure(w.Spec.EndpointID)
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.createInAzure(second, alias)
+		working := w.connect(second)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err != nil {
+				return nil, err
+			}
+			body, err := io.ReadAll(response.Body)
+			body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name))
+			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+			return response, err
+		})
+		if err := client.Disconnect(t.Context(), w.Spec, nil); !w.works(working) {
+			t.Errorf("Disconnect for one cluster deleted the working endpoint of another, and returns %v", err)
+		}
+	})
 }

@@ -1,0 +1,48 @@
+package endpoint
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// findElsewhere searches the other node groups for a registration that casts doubt on whose the
+// endpoint is. It sends requests only in the two cases that the ownership check cannot decide from
+// this service alone.
+func (r *run) findElsewhere(ctx context.Context) error {
+	r.elsewhere = Connection{}
+	now := r.situation()
+	e, v := now.endpoint, now.verdict(r.spec)
+	// The cluster ID may be mistyped.
+	mistyped := r.goal.removes && r.ServiceGone && dead(e.ConnectionStatus) && !v.targets
+	// The registration here may be a leftover, and the alias may refer to a service with the same name.
+	ambiguous := aliasOf(e.ServiceID, now.service) && v.targets && e.ConnectionStatus == privatelink.ConnectionStatusApproved && (r.goal.removes || v.defect != defectNone)
+	if !mistyped && !ambiguous {
+		return nil
+	}
+	listed, err := r.client.listProject(ctx, r.source.reads(), "")
+	if err != nil && !errors.Is(err, ErrPermission) {
+		return err
+	}
+	if mistyped {
+		if other := best(listed[r.spec.key()]); other.Status.registered() {
+			r.elsewhere = other
+		}
+		return nil
+	}
+	for _, other := range listed[r.spec.key()] {
+		if other.Status != StatusActive || other.NodeGroup.ID == now.service.NodeGroup.ID {
+			continue
+		}
+		service, err := r.client.findService(ctx, other.NodeGroup)
+		switch {
+		case errors.Is(err, ErrNotFound):
+		case err != nil:
+			return err
+		case aliasOf(e.ServiceID, service.Snapshot()):
+			r.elsewhere = other
+		}
+	}
+	return nil
+}
