@@ -29,6 +29,9 @@ const (
 	// ActionConfirm: look again before replacing something, refusing it or treating it
 	// as gone, because a single look may be wrong.
 	ActionConfirm Action = "Confirm"
+	// ActionUpdateTags: apply the spec's tags to a connected private endpoint, which keeps working.
+	// See [Spec].UpdateTags.
+	ActionUpdateTags Action = "UpdateTags"
 )
 
 // PossibleActionValues returns the known values of Action.

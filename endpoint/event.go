@@ -54,11 +54,14 @@ const (
 	// StepConfirm: another look before something is replaced, refused or treated as
 	// gone; the message says what was seen.
 	StepConfirm Step = "confirm"
+	// StepTags: the tags of an existing endpoint. An event with a message reports tags that
+	// differ from the spec and were not updated.
+	StepTags Step = "tags"
 )
 
 // PossibleStepValues returns the known values of Step.
 func PossibleStepValues() []Step {
-	return []Step{StepService, StepCreate, StepVerify, StepAccept, StepActive, StepDelete, StepConfirm}
+	return []Step{StepService, StepCreate, StepVerify, StepAccept, StepActive, StepDelete, StepConfirm, StepTags}
 }
 
 func (c *Client) progress(step Step, resource, state, message string, attempt int) {

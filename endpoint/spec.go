@@ -34,8 +34,14 @@ type Spec struct {
 	// CustomNetworkInterfaceName names the endpoint's network interface; "" lets
 	// Azure choose.
 	CustomNetworkInterfaceName string
-	// Tags are put on an endpoint that is created; nil means none.
+	// Tags are set on a new private endpoint; nil means none. If an existing endpoint lacks one of
+	// them or has another value, the difference is reported in [Plan].Warnings, in
+	// [Reconciliation].Message and in an event with [StepTags]. Tags that are not listed here are
+	// ignored and never removed.
 	Tags map[string]string
+	// UpdateTags applies Tags to an existing endpoint, instead of only reporting a difference. The
+	// endpoint is updated in place after it is connected, and keeps its other tags.
+	UpdateTags bool `json:",omitempty"`
 	// MaxReplacements is how often one call of [Client.Connect] may delete, in both
 	// clouds, an endpoint that cannot be repaired and create it again: one whose
 	// acceptance FAILED or whose connection was Rejected or Disconnected. The new endpoint may
