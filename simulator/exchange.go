@@ -121,7 +121,7 @@ func (s *Simulator) step(c call) answered {
 			failure = s.failOperation(now, request.Path, met.Fault)
 		case met.Kind == FaultKindRefuse, met.Kind == FaultKindResetBefore:
 			s.state.Settle(now)
-			reply := met.refusal(c.URL.Path)
+			reply := met.refusal(s.state, c.URL.Path)
 			return s.conclude(now, c, reply, s.state.Changes(), nil, met, 0)
 		case met.Kind == FaultKindExpireCredentials:
 			s.state.ExpireCredentials(now, request.Authorization)

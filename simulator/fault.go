@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
@@ -41,11 +42,16 @@ type Fault struct {
 
 	// Status, Code, Body and RetryAfter make up the reply of FaultKindRefuse. Status is
 	// required, from 400 to 599. An empty Body means an error in the form of the
-	// cloud that was called; for 504 that is Azure's GatewayTimeout (recorded). Code is
-	// the code of such an error of Azure, for example RequestDisallowedByPolicy with 403;
-	// the default is ScriptedFault. The Content-Type is derived from the body: JSON, HTML
-	// or plain text. RetryAfter is rounded up to seconds; zero and less send no
-	// Retry-After.
+	// cloud that was called; for 504 that is Azure's GatewayTimeout (recorded). The
+	// Content-Type is derived from the body: JSON, HTML or plain text. RetryAfter is
+	// rounded up to seconds; zero and less send no Retry-After.
+	//
+	// Code sets the error code if Body is empty:
+	//   - For Azure, it is a code such as RequestDisallowedByPolicy. The default is ScriptedFault.
+	//   - For TiDB Cloud, it is an eight-digit code such as 49900003. By default the error has
+	//     no such code, like an error of TiDB Cloud's gateway.
+	//   - For Entra ID, it is a number such as AADSTS7000222 (expired secret), or an OAuth
+	//     error. By default, 401 reports a wrong client secret, and 5xx reports an outage.
 	Status     int
 	Code       string
 	Body       string
@@ -222,7 +228,7 @@ func (s *Simulator) withdraw(now time.Time, failureID string) {
 }
 
 // refusal returns the reply of FaultKindRefuse.
-func (f *fault) refusal(called string) kernel.Reply {
+func (f *fault) refusal(state *world.State, called string) kernel.Reply {
 	body, header := f.Body, kernel.Header{{Name: "Content-Type", Value: contentType(f.Body)}}
 	if namespace := providerOf(called); body == "" && f.Code == "" && f.Status == http.StatusGatewayTimeout && namespace != "" {
 		// ARM's reply if a resource provider does not answer (recorded).
@@ -230,11 +236,7 @@ func (f *fault) refusal(called string) kernel.Reply {
 		header.Set("X-Ms-Failure-Cause", "service")
 	}
 	if body == "" {
-		text := strconv.Quote(http.StatusText(f.Status) + " (injected fault)")
-		body = `{"error":{"code":` + strconv.Quote(cmp.Or(f.Code, "ScriptedFault")) + `,"message":` + text + `}}`
-		if strings.HasPrefix(called, "/v1beta1") {
-			body = `{"code":` + strconv.Itoa(f.Status) + `,"message":` + text + `,"details":[]}`
-		}
+		body = f.defaultBody(state, world.CloudOf(called))
 	}
 	reply := kernel.Reply{Status: f.Status, Cloud: world.CloudOf(called), Route: "fault", Header: header, Body: []byte(body)}
 	if f.RetryAfter > 0 {
@@ -242,6 +244,21 @@ func (f *fault) refusal(called string) kernel.Reply {
 		reply.RetryAfter = f.RetryAfter
 	}
 	return reply
+}
+
+// defaultBody returns an error body in the format of the cloud that was called.
+func (f *fault) defaultBody(state *world.State, cloud kernel.Cloud) string {
+	message := http.StatusText(f.Status) + " (injected fault)"
+	switch cloud {
+	case kernel.Entra:
+		return string(entra.ErrorBody(f.Status, f.Code, message))
+	case kernel.TiDBCloud:
+		if code, err := strconv.Atoi(strings.TrimSpace(f.Code)); err == nil {
+			return string(state.TiDBCloudError(f.Status, code, message))
+		}
+		return `{"code":` + strconv.Itoa(f.Status) + `,"message":` + strconv.Quote(message) + `,"details":[]}`
+	}
+	return `{"error":{"code":` + strconv.Quote(cmp.Or(f.Code, "ScriptedFault")) + `,"message":` + strconv.Quote(message) + `}}`
 }
 
 var inProvider = regexp.MustCompile(`(?i)^/(?:subscriptions/.*/)?providers/([a-z.]+)/`)

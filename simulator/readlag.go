@@ -107,7 +107,9 @@ func (s *Simulator) readLate(now time.Time, q *kernel.Request, reply *kernel.Rep
 		return 0
 	}
 	late := s.replicaFor(now, lag).answer(q, reply.As)
-	if late.Status == reply.Status && string(late.Body) == string(reply.Body) {
+	// TiDB Cloud's error bodies contain a request ID, so they are compared by status.
+	sameError := reply.Cloud == kernel.TiDBCloud && reply.Status >= http.StatusBadRequest
+	if late.Status == reply.Status && (sameError || string(late.Body) == string(reply.Body)) {
 		return 0
 	}
 	// Limits and tracking IDs belong to the call.

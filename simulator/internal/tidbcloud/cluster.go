@@ -183,7 +183,7 @@ func (s *State) removeCluster(at time.Time, cl *cluster) {
 func (c *call) clusterOf() (*cluster, *apiError) {
 	cl := c.s.clusterByID[c.segments[1]]
 	if cl == nil {
-		return nil, notFound("cluster " + c.segments[1] + " not found")
+		return nil, c.s.missing("cluster " + c.segments[1] + " not found")
 	}
 	if !c.key.reaches(cl.Project) {
 		return nil, forbidden(cl.Project)

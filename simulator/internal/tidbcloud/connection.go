@@ -132,6 +132,9 @@ func (c *call) listConnections() kernel.Reply {
 		return c.fail(err)
 	}
 	project, provider := kernel.QueryValue(c.req.Query, "projectId"), kernel.QueryValue(c.req.Query, "cloudProvider")
+	if project == "" && c.s.behavior.DefaultProjectOnly {
+		project = c.s.defaultProject()
+	}
 	if g != nil {
 		project = ""
 	} else if project != "" && !c.key.reaches(project) {
@@ -172,7 +175,7 @@ func (c *call) connectionNamed() (*Connection, *apiError) {
 	}
 	conn := c.s.connection[c.segments[5]]
 	if conn == nil || conn.Group != g {
-		return nil, notFound("private endpoint connection " + c.segments[5] + " not found")
+		return nil, c.s.missing("private endpoint connection " + c.segments[5] + " not found")
 	}
 	return conn, nil
 }

@@ -84,7 +84,7 @@ func (c *call) authenticate() (string, *apiError) {
 		return deny("authorization header is not HTTP Digest", false)
 	}
 	key := c.s.Keys[sent.Username]
-	if key == nil {
+	if key == nil || key.Revoked {
 		return deny("public_key not found", false)
 	}
 	n := c.s.Nonces[sent.Nonce]

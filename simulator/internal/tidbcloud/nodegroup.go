@@ -91,7 +91,7 @@ func (c *call) groupOf() (*NodeGroup, *apiError) {
 			return g, nil
 		}
 	}
-	return nil, notFound("tidb node group " + c.segments[3] + " not found in cluster " + cl.ID)
+	return nil, c.s.missing("tidb node group " + c.segments[3] + " not found in cluster " + cl.ID)
 }
 
 func (c *call) getNodeGroup() kernel.Reply {

@@ -40,6 +40,7 @@ type APIKey struct {
 	role            Role
 	projects        []string
 	Window          Window
+	Revoked         bool
 }
 
 // AddProject adds a project and returns its ID. The first one is the default project.

@@ -7,6 +7,7 @@ import "github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 type State struct {
 	*kernel.Kernel
 	azure        azure
+	behavior     Behavior
 	organization string
 	rateLimit    int                // requests a minute for each key; 0 means no limit
 	Keys         map[string]*APIKey // by public key

@@ -29,7 +29,7 @@ type validToken struct {
 func (s *State) Identity(now time.Time) Identity {
 	c := s.backDoor.customer
 	id := Identity{tenant: s.entra.TenantID, subscription: c.SubscriptionID, principal: *s.entra.Principals[c.ClientID], key: *s.tidb.Keys[c.Key.Public]}
-	id.key.Window = tidbcloud.Window{}
+	id.key.Window, id.key.Revoked = tidbcloud.Window{}, false
 	for _, t := range s.entra.Tokens {
 		if t.Expires.After(now) {
 			id.tokens = append(id.tokens, validToken{*t, s.kernel.ForClients(t.Expires.Sub(now))})

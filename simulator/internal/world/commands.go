@@ -87,6 +87,12 @@ var commands = []backdoor.Command[*State]{
 		func(s *State, _ time.Time, a APIKeyArguments) (KeyPair, error) {
 			return s.addAPIKey(a.Role, a.ProjectIDs)
 		}),
+	action(backdoor.Command[*State]{Name: "RevokeAPIKey", Recorded: true, Prompt: true,
+		Does: "makes TiDB Cloud reject the API key with the given public key"},
+		func(s *State, _ time.Time, a PublicKeyArguments) error { return s.tidb.RevokeKey(a.PublicKey) }),
+	action(backdoor.Command[*State]{Name: "SetTiDBCloudBehavior", Recorded: true, Prompt: true,
+		Does: "selects TiDB Cloud's error format (details, labeled, message or top-level), its status for a missing resource (404, 500 or 403), and whether a list of connections without a project covers only the default project"},
+		func(s *State, _ time.Time, a tidbcloud.Behavior) error { return s.tidb.SetBehavior(a) }),
 	action(backdoor.Command[*State]{Name: "Adopt", Recorded: true, Prompt: true,
 		Does: "makes the simulator also accept the credentials of a simulator with another seed"},
 		func(s *State, now time.Time, a SeedArguments) error {

@@ -82,6 +82,10 @@ type (
 		Role       tidbcloud.Role `json:"role"`
 		ProjectIDs []string       `json:"projectIds,omitzero"`
 	}
+	// PublicKeyArguments identify an API key.
+	PublicKeyArguments struct {
+		PublicKey string `json:"publicKey"`
+	}
 	// SeedArguments name a world by its seed.
 	SeedArguments struct {
 		Seed uint64 `json:"seed"`

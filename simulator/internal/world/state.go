@@ -133,6 +133,11 @@ func (s *State) route(now time.Time, r *kernel.Request) kernel.Reply {
 	return s.entra.Answer(now, r)
 }
 
+// TiDBCloudError returns the body of an injected error in TiDB Cloud's selected format.
+func (s *State) TiDBCloudError(status, code int, message string) []byte {
+	return s.tidb.ErrorBody(status, code, message)
+}
+
 // NextEvent returns the time of the earliest pending event that clients can see the
 // effect of, and false if there is none.
 func (s *State) NextEvent() (time.Time, bool) { return s.kernel.NextEvent() }
