@@ -8,4 +8,4 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/inspection"
 )
 
-func main() { command.Main("privatelinksim", command.Options{Inspect: inspection.Inspect}) }
+func main() { command.Main("privatelinksim", command.Options{Library: inspection.Library{}}) }

@@ -22,8 +22,8 @@ type Options struct {
 	// Backend is what the endpoints lead to unless -backend says otherwise. nil means
 	// nowhere.
 	Backend simulator.Backend
-	// Inspect answers POST /_sim/inspect. nil means that there is no such call.
-	Inspect Inspector
+	// Library serves the routes that use package endpoint. nil omits them.
+	Library Library
 
 	stopTimeout time.Duration // 0 for the usual one
 }

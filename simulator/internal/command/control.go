@@ -26,8 +26,8 @@ func (w *world) handler(g *gateway, environment func() string) http.Handler {
 			_, _ = io.WriteString(rw, environment()) // a caller that has gone away is its own business
 		}),
 	}
-	if w.config.inspect != nil {
-		routes["POST /_sim/inspect"] = http.HandlerFunc(w.inspect)
+	if w.config.library != nil {
+		w.addLibraryRoutes(routes, w.config.library)
 	}
 	return g.look(w.current.Load().sim.Handler(&simulator.HandlerOptions{
 		Page: true, Host: host, Token: w.config.token, Routes: routes, Done: w.stopping,

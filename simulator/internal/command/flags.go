@@ -21,7 +21,7 @@ import (
 type config struct {
 	listen, env, state string
 	backend            simulator.Backend // nil for none
-	inspect            Inspector         // nil for none
+	library            Library           // nil for none
 	clock              simulator.Clock
 	durations          simulator.Durations
 	speed              float64 // simulated seconds in a real one
@@ -97,6 +97,8 @@ Control API:
   POST   /_sim/reset              Reset the simulator, keeping the same seed
   POST   /_sim/inspect            Diagnose an endpoint, if this server supports it:
                                   {"clusterId":"1078","nodeGroupId":"1079","endpointId":"/subscriptions/..."}
+  POST   /_sim/plan-disconnect    List the actions that delete an endpoint; same body as inspect
+  GET    /_sim/verdicts           Get a snapshot and whether each registered endpoint works
   GET    /_sim/environment        Get the environment variables, including secrets
   GET    /_sim/endpoints          List the loopback address of each ACTIVE endpoint
 
@@ -132,7 +134,7 @@ Flags:
 `
 
 func parseFlags(name string, o Options, args []string, log io.Writer) (config, error) {
-	c := config{backend: o.Backend, inspect: o.Inspect, writeTimeout: writeTimeout, stopTimeout: cmp.Or(o.stopTimeout, stopTimeout)}
+	c := config{backend: o.Backend, library: o.Library, writeTimeout: writeTimeout, stopTimeout: cmp.Or(o.stopTimeout, stopTimeout)}
 	var latency, address, names string
 	var expose bool
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)

@@ -131,6 +131,9 @@ func New(current func() World, o Options) http.Handler {
 	mux.Handle("GET /_sim", http.RedirectHandler("/_sim/", http.StatusTemporaryRedirect))
 	mux.Handle("GET /_sim/{$}", page.Handler())
 	mux.Handle("GET /_sim/page/", page.Handler())
+	if o.Routes[VerdictsRoute] == nil {
+		mux.HandleFunc(VerdictsRoute, a.verdicts)
+	}
 	for pattern, handler := range o.Routes {
 		mux.Handle(pattern, handler)
 	}

@@ -1,5 +1,6 @@
-// Package inspection answers POST /_sim/inspect with [endpoint.Client.Inspect]. Only
-// the commands import it: the simulator itself knows none of the clients.
+// Package inspection serves the routes of the control API that use package endpoint: verdicts,
+// deletion plans and diagnoses. Only the commands import it, because the simulator itself imports
+// none of the clients.
 package inspection
 
 import (
@@ -22,15 +23,18 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// Inspect is a [command.Inspector]. Its requests are in the journal and meet faults
-// like those of any program, with the page as their caller. Host names and addresses are tried from the subnet's
-// virtual network. The remedies are in plain words, for people who read the page.
-func Inspect(ctx context.Context, sim *simulator.Simulator, subject command.Subject) ([]command.Check, error) {
-	id, err := privatelink.ParsePrivateEndpointID(subject.EndpointID)
+// Library implements [command.Library].
+type Library struct{}
+
+// Inspect returns the checks of [endpoint.Client.Inspect]. Its requests appear in the journal with
+// the web UI as their caller, and faults apply to them. Host names and IP addresses are tried from
+// the endpoint's virtual network. The remedies contain no Go identifiers.
+func (Library) Inspect(ctx context.Context, sim *simulator.Simulator, subject command.Subject) ([]command.Check, error) {
+	spec, err := specOf(subject)
 	if err != nil {
 		return nil, err
 	}
-	client, err := clientOf(sim)
+	client, err := clientOf(sim, sim, sim.Credential())
 	if err != nil {
 		return nil, err
 	}
@@ -41,9 +45,7 @@ func Inspect(ctx context.Context, sim *simulator.Simulator, subject command.Subj
 			return dial(sim, network, address)
 		},
 	}
-	report, err := client.Inspect(ctx, endpoint.Spec{
-		NodeGroup: endpoint.NodeGroupID{Cluster: subject.ClusterID, ID: subject.NodeGroupID}, EndpointID: id,
-	}, options)
+	report, err := client.Inspect(ctx, spec, options)
 	if err != nil {
 		return nil, err
 	}
@@ -54,11 +56,16 @@ func Inspect(ctx context.Context, sim *simulator.Simulator, subject command.Subj
 	return checks, nil
 }
 
-// clientOf makes a client that signs in as the account. It does not try again: a look
-// shows what there is now.
-func clientOf(sim *simulator.Simulator) (*endpoint.Client, error) {
-	options := azcore.ClientOptions{Transport: sim, Cloud: cloud.AzurePublic, Retry: policy.RetryOptions{MaxRetries: -1}, Telemetry: policy.TelemetryOptions{ApplicationID: control.PageAgent}}
-	azure, err := privatelink.NewClient(sim.Credential(), &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: options}})
+func specOf(subject command.Subject) (endpoint.Spec, error) {
+	id, err := privatelink.ParsePrivateEndpointID(subject.EndpointID)
+	return endpoint.Spec{NodeGroup: endpoint.NodeGroupID{Cluster: subject.ClusterID, ID: subject.NodeGroupID}, EndpointID: id}, err
+}
+
+// clientOf returns a client for the simulated account. It does not retry, so that results show the
+// current state.
+func clientOf(sim *simulator.Simulator, transport policy.Transporter, token azcore.TokenCredential) (*endpoint.Client, error) {
+	options := azcore.ClientOptions{Transport: transport, Cloud: cloud.AzurePublic, Retry: policy.RetryOptions{MaxRetries: -1}, Telemetry: policy.TelemetryOptions{ApplicationID: control.PageAgent}}
+	azure, err := privatelink.NewClient(token, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: options}})
 	if err != nil {
 		return nil, err
 	}

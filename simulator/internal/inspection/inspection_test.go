@@ -28,7 +28,7 @@ func TestInspect(t *testing.T) {
 		look := func() (outcomes map[string]string, remedies string) {
 			t.Helper()
 			began := time.Now()
-			checks, err := Inspect(t.Context(), sim, subject)
+			checks, err := Library{}.Inspect(t.Context(), sim, subject)
 			if err != nil || time.Since(began) > 2*time.Second {
 				t.Fatalf("after %v: %v", time.Since(began), err)
 			}
@@ -69,7 +69,7 @@ func TestInspect(t *testing.T) {
 			t.Errorf("with both clouds down: %v", outcomes)
 		}
 		for _, bad := range []string{"", "/subscriptions/x", "/x"} {
-			_, err := Inspect(t.Context(), sim, command.Subject{ClusterID: "1", EndpointID: bad})
+			_, err := Library{}.Inspect(t.Context(), sim, command.Subject{ClusterID: "1", EndpointID: bad})
 			if err == nil || strings.Contains(fmt.Sprint(err), string(sim.Account().APIKey.Private)) {
 				t.Errorf("the endpoint %q: %v", bad, err)
 			}

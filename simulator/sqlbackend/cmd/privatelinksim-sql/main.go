@@ -14,5 +14,5 @@ import (
 
 func main() {
 	logrus.SetOutput(io.Discard) // the database logs every connection
-	command.Main("privatelinksim-sql", command.Options{Backend: sqlbackend.New(nil).Dial, Inspect: inspection.Inspect})
+	command.Main("privatelinksim-sql", command.Options{Backend: sqlbackend.New(nil).Dial, Library: inspection.Library{}})
 }
