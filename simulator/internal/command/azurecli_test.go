@@ -27,8 +27,8 @@ func TestAzureCLI(t *testing.T) {
 	if err != nil {
 		t.Skipf("%v: install azure-cli", err)
 	}
-	if os.Getenv("CI") == "" {
-		t.Skip("hundreds of commands take minutes: set CI=1")
+	if os.Getenv("TIDBPRIVATELINK_SLOW_TESTS") == "" {
+		t.Skip("hundreds of commands take minutes: set TIDBPRIVATELINK_SLOW_TESTS=1")
 	}
 	env := serving(t, "-quiet", "-latency", fmt.Sprint(speed))
 	d := doorOf(t, env)

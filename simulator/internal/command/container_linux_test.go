@@ -16,8 +16,8 @@ import (
 // root directory, with the image's environment variables. It listens on loopback.
 func TestContainer(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CI") == "" {
-		t.Skip("it compiles all dependencies again, without cgo: set CI=1")
+	if os.Getenv("TIDBPRIVATELINK_SLOW_TESTS") == "" {
+		t.Skip("it compiles all dependencies again, without cgo: set TIDBPRIVATELINK_SLOW_TESTS=1")
 	}
 	if os.Getuid() != 0 {
 		t.Skip("only root can change the root")

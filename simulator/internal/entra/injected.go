@@ -1,7 +1,6 @@
 package entra
 
 import (
-	"net/http"
 	"strconv"
 	"strings"
 )
@@ -12,9 +11,9 @@ import (
 func ErrorBody(status int, code, message string) []byte {
 	oauthError, number := "invalid_request", 90023
 	switch {
-	case status == http.StatusUnauthorized:
+	case status == 401:
 		oauthError, number = "invalid_client", 7000215
-	case status == http.StatusTooManyRequests, status >= http.StatusInternalServerError:
+	case status == 429, status >= 500:
 		oauthError, number = "temporarily_unavailable", 90033
 	}
 	if n, err := strconv.Atoi(strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(code)), "AADSTS")); err == nil {

@@ -2,7 +2,6 @@ package tidbcloud
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -38,7 +37,7 @@ func (s *State) SetBehavior(b Behavior) error {
 		return backdoor.Invalid(fmt.Sprintf("error format %q is not one of %v", b.ErrorFormat, errorFormats), "pass one of these formats, or omit it")
 	}
 	switch b.NotFoundStatus {
-	case 0, http.StatusNotFound, http.StatusInternalServerError, http.StatusForbidden:
+	case 0, 404, 500, 403:
 	default:
 		return backdoor.Invalid(fmt.Sprintf("status %d is not supported for a missing resource", b.NotFoundStatus), "pass 404, 500 or 403")
 	}
@@ -50,12 +49,12 @@ func (s *State) SetBehavior(b Behavior) error {
 // does not exist.
 func (s *State) missing(message string) *apiError {
 	switch s.behavior.NotFoundStatus {
-	case http.StatusInternalServerError:
+	case 500:
 		// The code in the message and the words "record not found" are reported for changefeeds.
-		return &apiError{http.StatusInternalServerError, rpcInternal, 0, withCode(codeNotFound, message+": record not found")}
-	case http.StatusForbidden:
+		return &apiError{500, rpcInternal, 0, withCode(codeNotFound, message+": record not found")}
+	case 403:
 		// Reported for deleted TiDB Cloud Starter clusters. The code is assumed.
-		return &apiError{http.StatusForbidden, codeForbidden, codeForbidden, "permission denied"}
+		return &apiError{403, codeForbidden, codeForbidden, "permission denied"}
 	}
 	return notFound(message)
 }
@@ -65,7 +64,7 @@ func (s *State) RevokeKey(public string) error {
 	key := s.Keys[strings.TrimSpace(public)]
 	if key == nil {
 		// The value is not quoted, because it could be the private key.
-		return &backdoor.CommandError{Status: http.StatusNotFound, Found: "no API key has this public key", Remedy: "pass the public key from Account or AddAPIKey"}
+		return &backdoor.CommandError{Status: 404, Found: "no API key has this public key", Remedy: "pass the public key from Account or AddAPIKey"}
 	}
 	key.Revoked = true
 	return nil

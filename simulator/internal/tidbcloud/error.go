@@ -2,7 +2,6 @@ package tidbcloud
 
 import (
 	"cmp"
-	"net/http"
 	"strconv"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
@@ -70,7 +69,7 @@ func (s *State) encodeError(err *apiError, requestID string) []byte {
 	case format == formatMessage:
 		body.Message = withCode(err.code, err.message)
 	}
-	if err.status == http.StatusInternalServerError {
+	if err.status == 500 {
 		body.Details = append(body.Details, detailWire{Type: "type.tidbapi.com/tidb.rpc.ErrorInfo", Reason: "INTERNAL"})
 	}
 	return kernel.Encode(body)
