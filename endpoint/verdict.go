@@ -6,13 +6,14 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // Verdict is the result of [Judge].
 type Verdict struct {
 	// Works reports whether applications can reach the cluster through the endpoint: it targets the
 	// endpoint service, Azure shows it as Approved, TiDB Cloud shows it as ACTIVE with the endpoint's
-	// IP address, and the cluster is not paused or being deleted.
+	// IP address, and the cluster is not paused, resuming or being deleted.
 	Works bool
 	// Described reports whether the private endpoint exists and the spec describes it. Only such an
 	// endpoint is adopted, repaired or deleted.
@@ -32,7 +33,8 @@ type Verdict struct {
 func Judge(spec Spec, service ServiceSnapshot, endpoint EndpointSnapshot) Verdict {
 	v := judge(spec, service, endpoint, pairing{})
 	stop, _ := stopped(service.ClusterState)
-	result := Verdict{Works: v.ready && v.targets && stop == "", Described: v.described()}
+	running := stop == "" && service.ClusterState != tidbcloud.ClusterStateResuming
+	result := Verdict{Works: v.ready && v.targets && running, Described: v.described()}
 	switch {
 	case len(v.differences()) > 0:
 		result.Reason, _ = describe(v.differences())
@@ -44,7 +46,7 @@ func Judge(spec Spec, service ServiceSnapshot, endpoint EndpointSnapshot) Verdic
 		result.Reason = "the resource ID of the endpoint service is not known"
 	case !v.ready:
 		result.Reason = "the status is " + endpoint.Connection.Status.String() + " in TiDB Cloud and " + cmp.Or(string(endpoint.ConnectionStatus), "unknown") + " in Azure"
-	case stop != "":
+	case !running:
 		result.Reason = "the cluster is " + string(service.ClusterState)
 	}
 	return result
