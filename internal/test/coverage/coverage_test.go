@@ -5,6 +5,7 @@ import (
 	"flag"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -37,14 +38,11 @@ type section struct {
 // type has, and compares the answers with docs/coverage.md.
 func TestCoverage(t *testing.T) {
 	t.Parallel()
-	sections, tidb := describe(t)
+	sections := describe(t)
 	left := addCompared(t, sections)
 	ask(t, sections)
 	got := table(sections, left)
 	if *update {
-		if len(tidb) == 0 {
-			t.Fatal("the table cannot be written without TiDB Cloud's description")
-		}
 		if err := os.WriteFile(tableFile, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -54,30 +52,40 @@ func TestCoverage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, b := rowsOf(string(want), len(tidb) > 0), rowsOf(got, len(tidb) > 0)
-	if diff := cmp.Diff(a, b); diff != "" {
+	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
 		t.Errorf("docs/coverage.md differs (-want +got), go test . -run Coverage -update rewrites it:\n%s", diff)
 	}
 }
 
-// rowsOf returns the lines of the table: all of them, or only the rows of Azure's
-// operations if TiDB Cloud's description is missing.
-func rowsOf(text string, all bool) []string {
-	lines := strings.Split(text, "\n")
-	if all {
-		return lines
+// tidbRow matches the row of a TiDB Cloud operation in docs/coverage.md.
+var tidbRow = regexp.MustCompile("(?m)^\\| ([A-Z]+) `(/v1beta1/[^`]+)` \\| (\\S+) \\|")
+
+// listedOperations returns the TiDB Cloud operations that docs/coverage.md already lists, so that
+// the page can be checked and regenerated without the OpenAPI files.
+func listedOperations(t *testing.T) (operations []*operation) {
+	t.Helper()
+	page, err := os.ReadFile(tableFile)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return slices.DeleteFunc(lines, func(line string) bool {
-		return !strings.HasPrefix(line, "|") || strings.Contains(line, "/v1beta1/") || strings.Contains(line, tidbTitle)
-	})
+	for _, m := range tidbRow.FindAllStringSubmatch(string(page), -1) {
+		operations = append(operations, &operation{method: m[1], path: m[2], name: m[3]})
+	}
+	if len(operations) == 0 {
+		t.Fatalf("%s lists no TiDB Cloud operations", tableFile)
+	}
+	return operations
 }
 
 const tidbTitle = "TiDB Cloud Dedicated"
 
-// describe returns a section for each description, and TiDB Cloud's operations.
-func describe(t *testing.T) (sections []*section, tidb []*operation) {
+// describe returns a section for each description.
+func describe(t *testing.T) (sections []*section) {
 	t.Helper()
-	tidb = tidbOperations(t)
+	tidb := tidbOperations(t)
+	if len(tidb) == 0 {
+		tidb = listedOperations(t)
+	}
 	for i, operations := range append(mustAzure(t)[:len(azureModules):len(azureModules)], tidb) {
 		s := &section{title: tidbTitle}
 		if i < len(azureModules) {
@@ -88,7 +96,7 @@ func describe(t *testing.T) (sections []*section, tidb []*operation) {
 		}
 		sections = append(sections, s)
 	}
-	return sections, tidb
+	return sections
 }
 
 // ask calls every operation in every api-version of its type. If the simulator lists no

@@ -28,8 +28,8 @@ var (
 
 // TestConformance replays recorded traffic of the real Azure Resource Manager and
 // compares the replies field by field. The recordings belong to others and are not part
-// of the repository: without them the test is skipped, unless CI=true says that they
-// must be there. -v shows the score, what is not covered and everything that differs.
+// of the repository: without them the test is skipped.
+// -v shows the score, what is not covered and everything that differs.
 func TestConformance(t *testing.T) {
 	t.Parallel()
 	if flag.Lookup("test.run").Value.String() == "" {
@@ -37,11 +37,10 @@ func TestConformance(t *testing.T) {
 	}
 	recordings := loadRecordings(t)
 	if len(recordings) == 0 {
-		const missing = "no recordings; they come from the tests of clients, such as sigs.k8s.io/cloud-provider-azure/pkg/azclient: make conformance"
-		if os.Getenv("CI") == "true" {
-			t.Fatal(missing)
+		if dir := os.Getenv(recordingsVariable); dir != "" {
+			t.Fatalf("%s: no recordings in %s", recordingsVariable, dir)
 		}
-		t.Skip(missing)
+		t.Skip("no recordings: run make conformance to download and replay a public set")
 	}
 	var total score
 	folders := map[string]*score{}
