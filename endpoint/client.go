@@ -57,7 +57,9 @@ func NewClientWithCredentials(azure azcore.TokenCredential, tidb *tidbcloud.Cred
 	if err != nil {
 		return nil, err
 	}
-	tidbClient, err := tidbcloud.NewClient(tidb, &tidbcloud.ClientOptions{ClientOptions: options.ClientOptions})
+	tidbOptions := options.ClientOptions
+	tidbOptions.APIVersion = "" // it selects a version of Microsoft.Network
+	tidbClient, err := tidbcloud.NewClient(tidb, &tidbcloud.ClientOptions{ClientOptions: tidbOptions})
 	if err != nil {
 		return nil, err
 	}
@@ -85,8 +87,9 @@ func NewClient(azure *privatelink.Client, tidb *tidbcloud.Client, options *Clien
 	return &Client{azure: azure, tidb: tidb, options: *options}, nil
 }
 
-// HTTPClient returns the HTTP client that the clients of both clouds use if their options name no
-// Transport. It trusts the certificates in the file that SSL_CERT_FILE names besides those that
+// HTTPClient returns a new HTTP client with the settings of the default transport that the clients of
+// both clouds share. It has a separate connection pool, so create it once and reuse it. It trusts
+// the certificates in the file that SSL_CERT_FILE names besides those that
 // the system trusts. Go itself reads the variable on Linux alone, so on macOS and Windows
 // azidentity's credentials need this client to sign in to privatelinksim:
 //

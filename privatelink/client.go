@@ -53,8 +53,8 @@ type ClientOptions struct {
 	// The credential's token goes to the Azure Resource Manager of Cloud and nowhere
 	// else: any other address in a reply or a resume token gives an error. A Transport
 	// that is an *http.Client is copied and follows no redirects; any other transport
-	// must not follow them itself. Without a Transport the client opens TCP connections
-	// of its own, with the settings of [http.DefaultTransport].
+	// must not follow them itself. Clients without a Transport share one connection pool,
+	// which has the settings of [http.DefaultTransport] and allows TLS renegotiation.
 	//
 	// A reply larger than 32 MiB gives an error. No Retry-After delays a poll by more
 	// than 10 minutes. The client sends a request that gets 429 up to ten times, which

@@ -31,7 +31,7 @@ func (c *Client) BeginCreatePrivateEndpoint(ctx context.Context, id PrivateEndpo
 	if options == nil {
 		options = &BeginCreatePrivateEndpointOptions{}
 	}
-	return beginPut(ctx, c, op, id, parameters, options.ResumeToken, func(ctx context.Context, client *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
+	return beginPut(ctx, c, op, id, parameters.Validate, options.ResumeToken, func(ctx context.Context, client *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
 		return client.BeginCreateOrUpdate(ctx, id.ResourceGroupName, id.Name, newModel(id, parameters), nil)
 	})
 }
@@ -42,14 +42,14 @@ type putPoller = runtime.Poller[armnetwork.PrivateEndpointsClientCreateOrUpdateR
 // beginPut checks the arguments of a creation or a repair and begins it, or resumes the
 // operation of a token.
 func beginPut(
-	ctx context.Context, c *Client, op string, id PrivateEndpointID, parameters PrivateEndpointParameters, token string,
+	ctx context.Context, c *Client, op string, id PrivateEndpointID, validate func() error, token string,
 	put func(context.Context, *armnetwork.PrivateEndpointsClient) (*putPoller, error),
 ) (*runtime.Poller[PrivateEndpoint], error) {
 	if err := id.Validate(); err != nil {
 		return nil, err
 	}
 	if token == "" {
-		if err := parameters.Validate(); err != nil {
+		if err := validate(); err != nil {
 			return nil, err
 		}
 	}

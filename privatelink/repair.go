@@ -41,8 +41,8 @@ func (c *Client) BeginRepairPrivateEndpoint(ctx context.Context, id PrivateEndpo
 	if options == nil {
 		options = &BeginRepairPrivateEndpointOptions{}
 	}
-	return beginPut(ctx, c, op, id, parameters, options.ResumeToken, func(ctx context.Context, _ *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
-		resp, err := c.overlay(ctx, id, parameters)
+	return beginPut(ctx, c, op, id, parameters.Validate, options.ResumeToken, func(ctx context.Context, _ *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
+		resp, err := c.overlay(ctx, id, func(stored object) ([]byte, error) { return layOver(stored, parameters, id) })
 		if err != nil {
 			return nil, err
 		}
@@ -50,9 +50,9 @@ func (c *Client) BeginRepairPrivateEndpoint(ctx context.Context, id PrivateEndpo
 	})
 }
 
-// overlay reads the endpoint, lays the parameters over it and sends it back. It works on
+// overlay reads the endpoint, applies edit to it and sends it back. It works on
 // JSON, because armnetwork's model drops properties that it does not know.
-func (c *Client) overlay(ctx context.Context, id PrivateEndpointID, parameters PrivateEndpointParameters) (*http.Response, error) {
+func (c *Client) overlay(ctx context.Context, id PrivateEndpointID, edit func(object) ([]byte, error)) (*http.Response, error) {
 	// armnetwork's fake server routes by the names of armnetwork's methods.
 	resp, err := c.send(context.WithValue(ctx, runtime.CtxAPINameKey{}, "PrivateEndpointsClient.Get"), http.MethodGet, id, nil, "")
 	if err != nil {
@@ -77,7 +77,7 @@ func (c *Client) overlay(ctx context.Context, id PrivateEndpointID, parameters P
 	if etag == "" {
 		etag = "*" // any version, as long as the endpoint exists
 	}
-	body, err := layOver(stored, parameters, id)
+	body, err := edit(stored)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,8 @@ const (
 	// defaultEndpoint and basePath are the host and basePath of the API description.
 	defaultEndpoint = "https://dedicated.tidbapi.com"
 	basePath        = "/v1beta1"
+	// iamHost serves the list of projects.
+	iamHost = "iam.tidbapi.com"
 
 	// maxReplySize bounds one reply, so that a faulty or hostile server cannot fill the
 	// memory. The largest reply of the API is a page of 100 clusters of some 5 kB each;
@@ -36,8 +38,8 @@ type ClientOptions struct {
 	// An http Endpoint is refused unless InsecureAllowCredentialWithHTTP is set.
 	// APIVersion is refused, since the version is in the path. Cloud has no effect. A
 	// Transport that is an *http.Client is copied and follows no redirects; any other
-	// transport must not follow them itself. Without a Transport the client opens TCP
-	// connections of its own, with the settings of [http.DefaultTransport].
+	// transport must not follow them itself. Clients without a Transport share one
+	// connection pool, which has the settings of [http.DefaultTransport].
 	//
 	// A reply larger than 8 MiB gives an error. No reply delays a poll by more than 10
 	// minutes, a refused request by more than Retry.MaxRetryDelay, or a request that
@@ -61,6 +63,8 @@ type Client struct {
 	azure *azcore.Client
 	// base is the endpoint with the API's path; every URL is built from it.
 	base string
+	// iamBase is the equivalent of base for the IAM API.
+	iamBase string
 }
 
 // NewClient returns a client that authenticates with cred. It sends no request. A nil cred
@@ -82,6 +86,12 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 		return nil, err
 	}
 
+	iam := endpoint
+	if strings.EqualFold(endpoint.String(), defaultEndpoint) {
+		iam = &url.URL{Scheme: "https", Host: iamHost}
+	}
+	signer := signingPolicy{dedicated: newDigestPolicy(cred, endpoint), iam: newDigestPolicy(cred, iam)}
+
 	core := options.ClientOptions
 	core.Transport = pipeline.NewTransport(options.Transport, maxReplySize)
 	throttle := pipeline.ThrottlePolicy{Retry: core.Retry, NewError: responseError}
@@ -94,12 +104,12 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 		// The order matters: whether to send a request again depends on the outcome of
 		// the whole digest exchange, and the rate limit counts only requests that have
 		// passed authentication.
-		PerRetry: []policy.Policy{resendPolicy{}, throttle, newRateLimitPolicy(), timeout, scrubPolicy{}, newDigestPolicy(cred, endpoint)},
+		PerRetry: []policy.Policy{resendPolicy{}, throttle, newRateLimitPolicy(), timeout, scrubPolicy{}, signer},
 	}, &core)
 	if err != nil {
 		return nil, &Error{Op: op, Found: err.Error(), Remedy: "check the client options", Err: err}
 	}
-	return &Client{azure: azure, base: endpoint.String() + basePath}, nil
+	return &Client{azure: azure, base: endpoint.String() + basePath, iamBase: iam.String() + basePath}, nil
 }
 
 // Tracer returns the tracer that the client created from the TracingProvider of its options. Without

@@ -32,6 +32,18 @@ type digestPolicy struct {
 	session *digestSession
 }
 
+// signingPolicy keeps a separate Digest session for each host, because a nonce is valid only on the
+// server that issued it.
+type signingPolicy struct{ dedicated, iam *digestPolicy }
+
+// Do implements policy.Policy.
+func (p signingPolicy) Do(req *policy.Request) (*http.Response, error) {
+	if host := req.Raw().URL.Host; host != p.dedicated.endpoint.Host && host == p.iam.endpoint.Host {
+		return p.iam.Do(req)
+	}
+	return p.dedicated.Do(req)
+}
+
 // digestSession is a challenge and the number of requests signed for it.
 type digestSession struct {
 	challenge *digest.Challenge

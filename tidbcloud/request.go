@@ -22,6 +22,7 @@ type call struct {
 	body     any        // nil for none
 	about    identity   // with which a successful reply is compared
 	into     any        // what a successful reply is decoded into; nil for nothing
+	iam      bool       // sent to the IAM API instead of the Dedicated API
 	creates  bool       // must not be executed twice
 	secret   Password   // in the body, must not be in errors
 	unsure   *bool      // set if a try may have been executed although it did not succeed; nil if nobody asks
@@ -32,7 +33,11 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 	ctx, endSpan := runtime.StartSpan(ctx, "Client."+op.name, c.azure.Tracer(), nil)
 	defer func() { endSpan(err) }()
 
-	req, err := runtime.NewRequest(ctx, op.method, c.base+"/"+op.resource)
+	base := c.base
+	if op.iam {
+		base = c.iamBase
+	}
+	req, err := runtime.NewRequest(ctx, op.method, base+"/"+op.resource)
 	if err != nil {
 		return nil, newError(op, fmt.Errorf("%w: %w", errNotSent, err))
 	}

@@ -5,13 +5,14 @@ import (
 	"crypto/x509"
 	"net/http"
 	"os"
+	"sync"
 	"time"
 )
 
 // maxHeaderSize limits the size of response headers. The largest recorded headers are 4 kB.
 const maxHeaderSize = 1 << 20
 
-// DefaultRoundTripper returns a copy of http.DefaultTransport with azcore's settings. Without the
+// DefaultRoundTripper returns a new copy of http.DefaultTransport with azcore's settings. Without the
 // HTTP/2 health check, a TCP connection that died between two polls would block the next poll until
 // the operating system times out. The transport trusts the CA certificates in SSL_CERT_FILE on
 // every operating system.
@@ -20,32 +21,63 @@ func DefaultRoundTripper() http.RoundTripper {
 	if !ok {
 		return http.DefaultTransport
 	}
-	checked := base.Clone()
-	checked.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 5 * time.Second}
-	checked.MaxResponseHeaderBytes = maxHeaderSize
-	checked.MaxIdleConnsPerHost = max(checked.MaxIdleConnsPerHost, 10)
-	if checked.TLSClientConfig == nil {
-		checked.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
-	}
-	if checked.TLSClientConfig.RootCAs == nil {
-		checked.TLSClientConfig.RootCAs = namedRoots()
-	}
-	return checked
+	return configure(base, extraRoots())
 }
 
-// namedRoots returns the system's CA certificates plus those in SSL_CERT_FILE, or nil if the
-// variable is not set. Go ignores the variable on macOS and Windows (documented in crypto/x509). As
-// on Linux, an unreadable file adds no certificates.
-func namedRoots() *x509.CertPool {
+// shared is the transport that [SharedRoundTripper] returned last, and the inputs it was built from.
+var shared struct {
+	sync.Mutex
+	base, transport *http.Transport
+	roots           string
+}
+
+// SharedRoundTripper is like [DefaultRoundTripper], but all callers get the same transport and must
+// not modify it. Clients have no Close method, so separate transports would leak idle connections.
+// The transport is rebuilt if http.DefaultTransport is replaced or the CA certificates change.
+func SharedRoundTripper() http.RoundTripper {
+	base, ok := http.DefaultTransport.(*http.Transport)
+	if !ok {
+		return http.DefaultTransport
+	}
+	roots := extraRoots()
+	shared.Lock()
+	defer shared.Unlock()
+	if shared.base != base || shared.roots != roots {
+		shared.base, shared.roots, shared.transport = base, roots, configure(base, roots)
+	}
+	return shared.transport
+}
+
+// configure returns a copy of base that also trusts the PEM certificates in roots.
+func configure(base *http.Transport, roots string) *http.Transport {
+	transport := base.Clone()
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 5 * time.Second}
+	transport.MaxResponseHeaderBytes = maxHeaderSize
+	transport.MaxIdleConnsPerHost = max(transport.MaxIdleConnsPerHost, 10)
+	if transport.TLSClientConfig == nil {
+		transport.TLSClientConfig = &tls.Config{}
+	}
+	config := transport.TLSClientConfig
+	config.MinVersion = max(config.MinVersion, tls.VersionTLS12)
+	config.Renegotiation = tls.RenegotiateFreelyAsClient // some Azure servers renegotiate
+	if config.RootCAs == nil && roots != "" {
+		pool, err := x509.SystemCertPool()
+		if err != nil {
+			pool = x509.NewCertPool()
+		}
+		pool.AppendCertsFromPEM([]byte(roots))
+		config.RootCAs = pool
+	}
+	return transport
+}
+
+// extraRoots returns the contents of the file in SSL_CERT_FILE. Go ignores the variable on macOS and
+// Windows (documented in crypto/x509). As on Linux, an unreadable file adds no certificates.
+func extraRoots() string {
 	file := os.Getenv("SSL_CERT_FILE")
 	if file == "" {
-		return nil
-	}
-	roots, err := x509.SystemCertPool()
-	if err != nil {
-		roots = x509.NewCertPool()
+		return ""
 	}
 	text, _ := os.ReadFile(file)
-	roots.AppendCertsFromPEM(text)
-	return roots
+	return string(text)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
-// NewTransport returns a transport that wraps inner, or a transport of its own if inner is nil.
+// NewTransport returns a transport that wraps inner, or the shared transport if inner is nil.
 // It
 //   - follows no redirect if inner is an *http.Client, because the Authorization header would
 //     go to an address that the caller never named;
@@ -25,7 +25,7 @@ import (
 //   - tells [WatchSimulated] of the replies of simulated clouds.
 func NewTransport(inner policy.Transporter, maxReply int64) policy.Transporter {
 	if inner == nil {
-		inner = &http.Client{Transport: DefaultRoundTripper()}
+		inner = &http.Client{Transport: SharedRoundTripper()}
 	}
 	if client, ok := inner.(*http.Client); ok && client != nil {
 		direct := *client

@@ -1,0 +1,20 @@
+// Package endpointenv creates an [endpoint.Client] from environment variables. It reads the same
+// variables as the tidbprivatelink CLI, so one program can run against real accounts and against
+// privatelinksim without changes.
+//
+//	client, err := endpointenv.NewClient(nil)
+//
+// The variables are:
+//
+//   - TIDBCLOUD_PUBLIC_KEY and TIDBCLOUD_PRIVATE_KEY: the TiDB Cloud API key. Both are required.
+//   - TIDBCLOUD_PRIVATE_KEY_FILE: a file that contains the private key. It overrides
+//     TIDBCLOUD_PRIVATE_KEY.
+//   - The variables of azidentity's DefaultAzureCredential, such as AZURE_TENANT_ID, AZURE_CLIENT_ID
+//     and AZURE_CLIENT_SECRET. Without them, the credential tries a managed identity and the Azure CLI.
+//   - TIDBCLOUD_DEDICATED_ENDPOINT, ARM_ENDPOINT and AZURE_AUTHORITY_HOST: custom URLs of TiDB Cloud,
+//     Azure Resource Manager and Microsoft Entra ID. They must use https unless the host is loopback.
+//   - SSL_CERT_FILE: additional CA certificates to trust.
+//
+// The package is separate so that programs that import only package endpoint do not depend on
+// azidentity.
+package endpointenv

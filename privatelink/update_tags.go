@@ -1,0 +1,47 @@
+package privatelink
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
+)
+
+// BeginUpdatePrivateEndpointTagsOptions are the optional settings of
+// [Client.BeginUpdatePrivateEndpointTags].
+type BeginUpdatePrivateEndpointTagsOptions struct {
+	// ResumeToken resumes an earlier operation, as in [BeginCreatePrivateEndpointOptions]. If it is
+	// empty, a new operation starts.
+	ResumeToken string
+}
+
+// BeginUpdatePrivateEndpointTags adds tags to an existing private endpoint, and replaces the values
+// of tags that have the same name in any letter case. It keeps all other tags and properties, and
+// does not interrupt the connection.
+//
+// Azure has no PATCH operation for private endpoints, and its Tags API requires a separate
+// permission. The method therefore reads the endpoint and writes it back with If-Match. If the
+// endpoint changes in between, nothing is written and the error matches [ErrConflict].
+//
+// The error matches [ErrNotFound] if the endpoint does not exist, and [ErrInvalidArgument] if the
+// tags are invalid.
+func (c *Client) BeginUpdatePrivateEndpointTags(ctx context.Context, id PrivateEndpointID, tags map[string]string, options *BeginUpdatePrivateEndpointTagsOptions) (*runtime.Poller[PrivateEndpoint], error) {
+	const op = "update private endpoint tags"
+	if options == nil {
+		options = &BeginUpdatePrivateEndpointTagsOptions{}
+	}
+	validate := func() error { return checkTags(tags) }
+	return beginPut(ctx, c, op, id, validate, options.ResumeToken, func(ctx context.Context, _ *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
+		resp, err := c.overlay(ctx, id, func(stored object) ([]byte, error) {
+			if err := layOverTags(stored, tags); err != nil {
+				return nil, err
+			}
+			return json.Marshal(stored)
+		})
+		if err != nil {
+			return nil, err
+		}
+		return runtime.NewPoller[armnetwork.PrivateEndpointsClientCreateOrUpdateResponse](resp, c.raw.Pipeline(), nil)
+	})
+}
