@@ -14,7 +14,7 @@ func TestEarlierAddresses(t *testing.T) {
 	for fragment, test := range map[string]struct{ verdict, list string }{
 		"#/topology":                           {"1 of 4 endpoints works", "discovered"},
 		"#/topology/" + id:                     {"active is ready for connections", "discovered"},
-		"#/topology//is:rejected":              {"1 of 4 endpoints works", "rejected"},
+		"#/topology//is:rejected":              {"rejected does not work", "rejected"},
 		"#/topology/" + id + "/active":         {"active is ready for connections", "active"},
 		"#/lanes/active":                       {"2 clients made changes", "accepted active"},
 		"#/requests":                           {"2 clients made changes", "provisioned it"},

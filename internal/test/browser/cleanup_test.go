@@ -31,8 +31,7 @@ func TestCleanUp(t *testing.T) {
 	b.click("Select used")
 	b.click("Delete 3 endpoints")
 	b.sees("Started deleting 3 endpoints")
-	w.settle()
-	b.until(names + `.sort().join() === 'mistaken,used,young'`)
+	b.settleUntil(w, names+`.sort().join() === 'mistaken,used,young'`)
 	b.click("Clean up…")
 	b.verdict("No endpoints selected")
 	b.quiet()
@@ -70,7 +69,6 @@ func TestSelection(t *testing.T) {
 	b.verdict("2 endpoints selected")
 	b.click("Delete 2 endpoints")
 	b.sees("Started deleting 2 endpoints")
-	w.settle()
-	b.until(names + `.join() === 'used'`)
+	b.settleUntil(w, names+`.join() === 'used'`)
 	b.quiet()
 }

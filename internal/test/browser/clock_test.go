@@ -95,8 +95,14 @@ func TestWorldIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.run(chromedp.SetUploadFiles("input[type=file]", []string{other}, chromedp.ByQuery))
+	b.click("Replace state")
 	b.sees("Could not load notes.txt. Invalid state file")
 	b.run(chromedp.SetUploadFiles("input[type=file]", []string{saved}, chromedp.ByQuery))
+	b.verdict("Load privatelinksim.json?")
+	if n := len((&world{T: t, base: base}).snapshot().PrivateEndpoints); n != 0 {
+		t.Errorf("the state has %d endpoints before loading is confirmed, want 0", n)
+	}
+	b.click("Replace state")
 	b.sees("Loaded privatelinksim.json.")
 	b.until(names + `.join() === 'to-cluster-1'`)
 	b.click("Timeline")

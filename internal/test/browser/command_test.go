@@ -10,15 +10,22 @@ import (
 	"testing"
 )
 
+// build builds a command of the root module and returns the path of the binary.
+func build(t *testing.T, directory string) string {
+	t.Helper()
+	binary := filepath.Join(t.TempDir(), filepath.Base(directory))
+	command := exec.CommandContext(t.Context(), "go", "build", "-o", binary, directory)
+	command.Dir = "../../.."
+	if out, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, out)
+	}
+	return binary
+}
+
 // serve builds and runs privatelinksim and returns its URL.
 func serve(t *testing.T, args ...string) string {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), "privatelinksim")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "./simulator/cmd/privatelinksim")
-	build.Dir = "../../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	binary := build(t, "./simulator/cmd/privatelinksim")
 	command := exec.Command(binary, append([]string{"-http", "-quiet"}, args...)...)
 	out, err := command.StdoutPipe()
 	if err == nil {

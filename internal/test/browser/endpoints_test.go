@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -16,10 +15,13 @@ import (
 // names are the endpoints in the list, in their order.
 const names = `[...document.querySelectorAll('.rows tbody .name a')].map(e => e.innerText)`
 
+// heading is the panel's heading.
+const heading = `document.querySelector('.panel .verdict')?.innerText`
+
 // verdict waits until the panel's heading starts with text.
 func (b *tab) verdict(text string) {
 	b.Helper()
-	b.until(`document.querySelector('.panel .verdict')?.innerText.startsWith(` + quoted(text) + `)`)
+	b.until(heading + `.startsWith(` + quoted(text) + `)`)
 }
 
 // TestVerdicts checks the state, heading, cause and suggested action for each way in which an
@@ -88,11 +90,7 @@ func TestCreateAgain(t *testing.T) {
 	b.click("Delete and re-create")
 	b.verdict("pe is being deleted")
 	b.run(chromedp.Reload())
-	b.until(`JSON.parse(sessionStorage.getItem('privatelinksim-again')).list[0].removed`)
-	for _, verdict := range []string{"Azure is creating pe", "pe is being activated", "pe is ready for connections"} {
-		w.sim.Advance(10 * time.Minute)
-		b.verdict(verdict)
-	}
+	b.settleUntil(w, heading+` === 'pe is ready for connections'`)
 	if got := w.status("pe"); got != "ACTIVE" {
 		t.Errorf("TiDB Cloud has it as %s", got)
 	}

@@ -118,7 +118,7 @@ func threeHundred(t *testing.T) *world {
 	c := newCompany(t)
 	teams, apps := []string{"orders-prod", "billing-prod", "analytics-dev"}, []string{"auth", "cart", "etl", "ledger", "mailer", "mobile-api", "search", "web"}
 	networks := []string{"vnet-prod", "vnet-data", "vnet-dev"}
-	name := func(i int) string { return fmt.Sprintf("%s-%03d", apps[i%len(apps)], i) }
+	name := func(i int) string { return fmt.Sprintf("pe-%s-prod-eastus2-%03d", apps[i%len(apps)], i) }
 	for i := range 300 {
 		c.by([]string{terraform, goSDK, azureCLI}[i%3], name(i), teams[i%3], networks[i%7%3])
 	}

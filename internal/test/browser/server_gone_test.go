@@ -40,6 +40,15 @@ func TestServerGone(t *testing.T) {
 	b.until(`document.querySelectorAll('.time tbody tr').length > 0`)
 	stop(server)
 	b.sees("Connection lost at ")
+	b.looks(390, 844, "light")
+	b.until(`innerWidth === 390`)
+	var fits bool
+	b.eval(`(() => { const e = document.querySelector('.lost'), box = e.getBoundingClientRect();
+		return box.left >= 0 && box.right <= innerWidth && box.bottom <= innerHeight && e.scrollHeight <= e.clientHeight; })()`, &fits)
+	if b.shoot("server-gone-390"); !fits {
+		t.Error("the message does not fit on a phone's screen")
+	}
+	b.looks(1280, 900, "light")
 	var first, second string
 	b.eval(`document.querySelector('#now').innerText`, &first)
 	b.eval(`new Promise(done => setTimeout(() => done(document.querySelector('#now').innerText), 1100))`, &second)

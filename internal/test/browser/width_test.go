@@ -44,7 +44,7 @@ func rich(t *testing.T) (*world, []string) {
 	w.sim.Pause()
 	return w, []string{
 		"#/endpoints", "#/endpoints/active", "#/endpoints/rejected", "#/endpoints/updating", "#/endpoints?text=nowhere", "#/endpoints/nobody",
-		"#/new", "#/new/" + w.cluster.NodeGroupID, "#/new//discovered", "#/new//active", "#/connect", "#/clean", "#/selected", "#/reset", "#/todo",
+		"#/new", "#/new/" + w.cluster.NodeGroupID, "#/new//discovered", "#/new//active", "#/connect", "#/clean", "#/selected", "#/reset", "#/load", "#/todo",
 		"#/timeline", "#/timeline?only=all", "#/timeline/2", "#/faults", "#/faults/now",
 	}
 }
@@ -60,7 +60,9 @@ func TestAccessible(t *testing.T) {
 			t.Fatal(err)
 		}
 	} else {
-		t.Logf("axe is not run: %s names the folder node_modules that npm ci makes of testdata/axe", modulesVariable)
+		t.Run("axe", func(t *testing.T) {
+			t.Skipf("set %s to the node_modules directory that npm ci creates in testdata/axe", modulesVariable)
+		})
 	}
 	w, fragments := rich(t)
 	b := open(t, w.page(""))

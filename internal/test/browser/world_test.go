@@ -92,10 +92,16 @@ func (w *world) connect(name string, cluster simulator.ClusterIDs, address strin
 	w.settle()
 }
 
+func (w *world) snapshot() (snapshot simulator.Snapshot) {
+	w.Helper()
+	w.decode(w.post("commands/Snapshot", "{}"), &snapshot)
+	return snapshot
+}
+
 // address is that of an endpoint in Azure.
 func (w *world) address(name string) string {
 	w.Helper()
-	for _, e := range w.sim.Snapshot().PrivateEndpoints {
+	for _, e := range w.snapshot().PrivateEndpoints {
 		if strings.EqualFold(e.ID, w.endpointID(name)) {
 			return e.PrivateIPAddress
 		}
@@ -116,11 +122,12 @@ func (w *world) must(err error) {
 // away, so a paused cluster stays paused.
 func (w *world) settle() {
 	for {
-		clock := w.sim.Clock()
+		var clock struct{ Now, Next time.Time }
+		w.decode(w.post("commands/Clock", "{}"), &clock)
 		if clock.Next.IsZero() || clock.Next.Sub(clock.Now) > 24*time.Hour {
 			return
 		}
-		w.sim.Advance(clock.Next.Sub(clock.Now))
+		w.post("clock/advance", fmt.Sprintf(`{"duration":%q}`, clock.Next.Sub(clock.Now)))
 	}
 }
 
@@ -136,7 +143,7 @@ func (w *world) until(name, status string) {
 
 // status is what TiDB Cloud says of an endpoint.
 func (w *world) status(name string) string {
-	for _, c := range w.sim.Snapshot().Connections {
+	for _, c := range w.snapshot().Connections {
 		if strings.EqualFold(c.EndpointID, w.endpointID(name)) {
 			return c.State
 		}

@@ -3,13 +3,13 @@ import { useState, useEffect } from '../preact-htm.js';
 
 /**
  * view selects the list. panel selects the side panel: either the view's default panel, or new,
- * connect, clean, selected, reset or todo. parts identify the open item. only and text filter the
+ * connect, clean, selected, reset, load or todo. parts identify the open item. only and text filter the
  * list.
  * @typedef {{view: string, panel: string, parts: string[], only: string, text: string}} Address
  */
 
 const views = ['endpoints', 'timeline', 'faults'];
-const panels = ['new', 'connect', 'clean', 'selected', 'reset', 'todo'];
+const panels = ['new', 'connect', 'clean', 'selected', 'reset', 'load', 'todo'];
 
 /**
  * earlier maps the URL fragments of older releases to current ones, so that bookmarks keep working.

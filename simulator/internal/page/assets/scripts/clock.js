@@ -4,7 +4,7 @@ import { advance, nextEvent } from './actions.js';
 import { ask, call, command, Refusal } from './api.js';
 import { go, within } from './address.js';
 import { Do, Head, Icon, messageOf } from './parts.js';
-import { now, say, store, useStore } from './store.js';
+import { changed, now, say, store, useStore } from './store.js';
 import { clockTime, dayOf, span, useTick } from './time.js';
 import { endpoints, many } from './world.js';
 
@@ -19,24 +19,41 @@ async function save() {
   setTimeout(() => URL.revokeObjectURL(file.href), 60000);
 }
 
-/** load replaces the simulator state with the selected file. @param {HTMLInputElement} input */
-async function load(input) {
-  const file = input.files?.[0];
+/** chooseFile opens the confirmation for the selected state file. @param {HTMLInputElement} input */
+function chooseFile(input) {
+  store.file = input.files?.[0] || null;
   input.value = '';
-  if (!file) return;
+  changed();
+  if (store.file) go(within('load'));
+}
+
+/** load replaces the simulator state with a file. @param {File} file */
+async function load(file) {
   try {
     await call('PUT', 'state', await file.text());
-    say(`Loaded ${file.name}. Faults were cleared, and the timeline now shows only changes.`);
-    go(within('endpoints'));
   } catch (e) {
-    say(`Could not load ${file.name}. ${messageOf(e)}`, true);
+    throw new Error(`Could not load ${file.name}. ${messageOf(e)}`);
   }
+  store.file = null;
+  say(`Loaded ${file.name}. Faults were cleared, and the timeline now shows only changes.`);
+  go('#/endpoints');
+}
+
+const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`;
+
+/** Load asks for confirmation before it replaces the simulator state. */
+export function Load() {
+  const { file } = useStore(), head = html`<${Head} back=${within('endpoints')}>Load<//>`;
+  if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
+  return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
+    <p class="cause">This replaces ${many(endpoints().length, 'endpoint')}, the timeline and all other simulator state. Client credentials remain valid.</p>
+    <${Do} key=${file.name} kind="main danger" does=${() => load(file)} more=${saveFirst()}>Replace state<//>`;
 }
 
 /** Reset asks for confirmation before it resets the simulator. */
 export const Reset = () => html`<${Head} back=${within('endpoints')}>Reset<//><h2 class="verdict">Reset the simulator?</h2>
   <p class="cause">This deletes ${many(endpoints().length, 'endpoint')}, the timeline and all other simulator state. Client credentials remain valid.</p>
-  <${Do} kind="main danger" does=${async () => { await call('POST', 'reset'); say('The simulator was reset'); go('#/endpoints'); }} more=${html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`}>Reset simulator<//>`;
+  <${Do} kind="main danger" does=${async () => { await call('POST', 'reset'); say('The simulator was reset'); go('#/endpoints'); }} more=${saveFirst()}>Reset simulator<//>`;
 
 /** Coming shows the clock speed and the next scheduled event. */
 function Coming() {
@@ -72,5 +89,5 @@ export function Clock() {
     <${Told}/>
     <time class="phone">${clockTime(at)}</time><button type="button" class="plain phone" aria-label="Save, load, reset" aria-expanded=${String(open)} onClick=${() => set(!open)}><${Icon} name="dots"/></button>
     <span class="world ${open ? 'open' : ''}">${world}</span>
-    <input type="file" class="hidden" tabindex="-1" aria-label="State file" accept=".json,application/json" ref=${input} onChange=${(/** @type {{target: HTMLInputElement}} */ e) => { set(false); void load(e.target); }}/></footer>`;
+    <input type="file" class="hidden" tabindex="-1" aria-label="State file" accept=".json,application/json" ref=${input} onChange=${(/** @type {{target: HTMLInputElement}} */ e) => { set(false); chooseFile(e.target); }}/></footer>`;
 }

@@ -6,20 +6,21 @@ import { commandDeed } from './commands.js';
 
 /**
  * Effect is a state change that a request or command caused, immediately or later.
- * @typedef {{at: number, who: string, what: string, word: string, number: number, key: string, minor: boolean}} Effect
+ * @typedef {{at: number, who: string, what: string, word: string, number: number, key: string, minor: boolean, pauses?: string}} Effect
+ * pauses is the ID of the cluster that the change paused or resumed.
  * Deed is a timeline entry, shown as "who verb subject tail". result is a status code or one word.
  * seed marks the simulator's initial setup.
  * @typedef {{number: number, at: number, who: string, icon: string, verb: string, subject: string, tail: string, key: string, endpoint?: string, result: string, bad: boolean,
- *   kind: 'write' | 'read' | 'command' | 'cloud', effects: Effect[], times: number, fault: string, challenge?: boolean, seed?: boolean, cloud: string, text: string}} Deed
+ *   kind: 'write' | 'read' | 'command' | 'cloud', effects: Effect[], times: number, fault: string, challenge?: boolean, seed?: boolean, minor?: boolean, cloud: string, text: string}} Deed
  */
 
 /** callers maps the journal's caller names to display names. @type {Record<string, string>} */
-const callers = { page: 'Web UI', 'back door': 'Go code', client: 'A client', '': 'Unknown client' };
+const callers = { page: 'Web UI', 'tidbprivatelink-cli': 'tidbprivatelink', 'back door': 'Go code', client: 'A client', '': 'Unknown client' };
 /** @param {string | undefined} caller */
 export const callerName = (caller = '') => callers[caller] ?? caller;
 
 /** @param {string | undefined} caller */
-const iconOf = (caller = '') => caller === 'page' ? 'page' : caller === 'Terraform' ? 'layers' : /CLI|Power|curl/.test(caller) ? 'cli' : 'code';
+const iconOf = (caller = '') => caller === 'page' ? 'page' : caller === 'Terraform' ? 'layers' : /CLI|Power|curl/i.test(caller) ? 'cli' : 'code';
 
 /** past has the past tense of the verbs that did cannot derive. */
 const past = /** @type {Record<string, string>} */ ({ read: 'read', 'sign in': 'signed in', verify: 'verified' });
@@ -79,20 +80,24 @@ function endpointOf(resource) {
 /** @param {import('./store.js').Entry} e @returns {Effect} */
 function effectOf(e) {
   const id = endpointOf(e.Resource), at = Date.parse(e.Time), to = e.To;
+  /** @type {Effect} */
   const effect = { at, who: clouds[e.Cloud] || e.Cloud, number: e.Number, key: id.toLowerCase(), minor: false, word: to[0].toUpperCase() + (/^[A-Z_]+$/.test(to) ? to.slice(1).toLowerCase() : to.slice(1)), what: '' };
   /** @type {Record<string, string>} */
   let texts;
   if (e.Resource.includes('/privateEndpointConnections/')) {
     texts = { DISCOVERED: 'discovered it', ACTIVE: 'activated it', FAILED: 'failed to accept it', deleted: 'removed it' };
+    const r = find(id);
+    if (r?.word === 'Wrong address' && nameOf(e.Resource) === r.here?.id) texts.ACTIVE = `activated it with the wrong IP address, ${r.here.privateIpAddress || 'none'}`;
   } else if (/privateLinkServiceConnections\//i.test(e.Resource)) {
     texts = { Approved: 'approved the connection', Rejected: 'marked the connection as rejected', Disconnected: 'marked the connection as disconnected' };
   } else if (id) {
-    const address = find(id)?.address;
+    const r = find(id), address = at >= Date.parse(r?.created || '') && r?.address; // an earlier endpoint may have had another
     texts = { Succeeded: 'provisioned it' + (address ? ` at ${address}` : ''), Failed: 'failed to provision it', deleted: 'deleted it' };
     if (to === 'Succeeded') effect.word = 'Ready';
   } else {
     const name = /^clusters\//.test(e.Resource) ? clusterName(nameOf(e.Resource)) : nameOf(e.Resource);
     texts = { [to]: `marked ${/privateLinkService/i.test(e.Resource) ? 'the endpoint service' : name} as ${effect.word.toLowerCase()}` };
+    if (/^clusters\/\d+$/.test(e.Resource) && (/^(PAUS|RESUM)/.test(to) || e.From === 'RESUMING')) effect.pauses = nameOf(e.Resource);
     if (['Succeeded', 'Updating'].includes(to)) effect.minor = true;
   }
   effect.what = texts[to] || '';
@@ -135,13 +140,13 @@ export function deeds() {
     if (registered && deed?.endpoint && !store.owners.has(registered)) store.owners.set(registered, deed.endpoint); // the registration may already be deleted
     const effect = effectOf(e);
     if (!deed) { // caused by a Simulator method, by the cloud itself, or by a request that is no longer in the journal
-      deed = e.Command ? commandDeed({ ...e, Arguments: '' }, baseOf(e)) : { ...baseOf(e), who: effect.who, kind: 'cloud', verb: effect.what || `changed ${nameOf(e.Resource)}`, result: effect.word };
+      deed = e.Command ? commandDeed({ ...e, Arguments: '' }, baseOf(e)) : { ...baseOf(e), who: effect.who, kind: 'cloud', minor: effect.minor, verb: effect.what || `changed ${nameOf(e.Resource)}`, result: effect.word };
       known.set(cause, deed);
       list.push(deed);
       if (!e.Command) { deed.key = effect.key; deed.subject = effect.key ? nameOf(endpointOf(e.Resource)) : ''; continue; }
     }
     deed.effects.push(effect);
-    if (!deed.key && effect.key) {
+    if (!deed.key && effect.key && (deed.endpoint || ['an endpoint', ''].includes(deed.subject))) { // not for a cluster or resource group
       deed.key = effect.key;
       if (['an endpoint', ''].includes(deed.subject)) deed.subject = nameOf(endpointOf(e.Resource));
     }
@@ -191,13 +196,21 @@ export function folded(list) {
 }
 
 /**
- * historyOf returns what happened to an endpoint, the latest first.
- * @param {string} key
+ * historyOf returns what happened to an endpoint, the latest first. It includes changes that were
+ * caused elsewhere, such as pausing or deleting the cluster.
+ * @param {import('./world.js').Row} r
  * @returns {{at: number, text: string, number: number}[]}
  */
-export function historyOf(key) {
-  return deeds().filter((d) => d.kind !== 'read' && d.key === key).flatMap((d) => [
-    ...d.effects.filter((f) => !f.minor && f.key === key && (f.at > d.at || d.kind === 'cloud')).map((f) => ({ at: f.at, text: `${f.who} ${f.what}`, number: d.number })).reverse(),
-    { at: d.at, text: `${d.who} ${d.verb} it ${d.tail}`, number: d.number },
-  ]).sort((a, b) => b.at - a.at);
+export function historyOf(r) {
+  const created = Date.parse(r.created || '');
+  /** @type {(at: number, order: number, text: string, d: Deed) => {at: number, order: number, text: string, number: number}} */
+  const line = (at, order, text, d) => ({ at, order, text, number: d.number });
+  const lines = deeds().filter((d) => d.kind !== 'read' && !d.challenge).flatMap((d) => {
+    const own = d.key === r.key;
+    const effects = d.effects.filter((f) => !f.minor && (f.key === r.key ? f.at > d.at || !own : f.pauses && f.pauses === r.cluster?.id && f.at >= created));
+    const text = d.kind === 'cloud' ? `${d.who} ${d.verb}` : `${d.who} ${d.verb} it ${d.tail}`;
+    return [...own && !d.minor ? [line(d.at, d.number, text, d)] : [], ...effects.map((f) => line(f.at, f.number, `${f.who} ${f.what}`, d))];
+  });
+  const creation = deeds().find((d) => d.key === r.key && d.verb === 'created')?.number || 0;
+  return lines.sort((a, b) => b.at - a.at || b.order - a.order).map((l) => l.order < creation ? { ...l, text: `${l.text.trim()} (earlier endpoint)` } : l);
 }

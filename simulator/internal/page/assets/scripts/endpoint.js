@@ -1,12 +1,12 @@
 // The panel for one endpoint: status, connection path, host name, history and actions.
 import { html, useState, useEffect } from '../preact-htm.js';
 import { azurePath, call, command, look } from './api.js';
-import { go, link, within } from './address.js';
+import { go, link, read, within } from './address.js';
 import { historyOf } from './deeds.js';
 import { brief, Copy, Do, Head, Icon, Text, pretty } from './parts.js';
 import { changed, store } from './store.js';
 import { moment } from './time.js';
-import { nameOf, networkOf } from './world.js';
+import { nameOf, networkOf, shownBy } from './world.js';
 import { verdictOf } from './verdict.js';
 
 /** @typedef {import('./world.js').Row} Row */
@@ -40,7 +40,7 @@ function useReach(r) {
 export function Endpoint({ r }) {
   const { verdict, cause, todo, stops } = verdictOf(r, useReach(r)), host = r.here?.host;
   const [json, show] = useState(/** @type {{azure?: unknown, tidb?: unknown} | null} */ (null));
-  const history = historyOf(r.key), ended = r.tone === 'bad' && stops === 1;
+  const history = historyOf(r), ended = r.tone === 'bad' && stops === 1;
   const load = async () => {
     if (json) { show(null); return; }
     const c = r.here;
@@ -51,7 +51,7 @@ export function Endpoint({ r }) {
     <${Way} r=${r} stops=${stops}/>
     <section>${host && html`<div class="copy"><span class="soft">Host</span><${Copy} text=${host} what="the host name"/><span class="mono">${host}</span></div>`}
       <div class="copy"><span class="soft">Azure resource ID</span><span><${Do} kind="small" does=${load} aria-expanded=${String(Boolean(json))}>JSON<//> <${Copy} text=${r.id} what="the resource ID"/></span>
-        <span class="mono cut" title=${r.id}>…/privateEndpoints/${r.name}</span></div></section>
+        <span class="mono" title=${r.id}>…/privateEndpoints/${r.name}</span></div></section>
     ${json?.azure && html`<${Text} label="Azure" text=${pretty(json.azure)}/>`}${json?.tidb && html`<${Text} label="TiDB Cloud" text=${pretty(json.tidb)}/>`}
     ${history.length > 0 && html`<section><h3>History <a href=${link('timeline', [], { text: r.name })}>Timeline</a></h3>
       <ul class="log">${history.slice(0, 6).map((h, i) => html`<li key=${i}><a href=${link('timeline', [String(h.number)])}><time>${moment(h.at)}</time><span>${h.text}</span></a></li>`)}</ul></section>`}
@@ -59,7 +59,7 @@ export function Endpoint({ r }) {
       ${r.provisioning && !ended && r.connection && html`<${Do} kind="small" does=${() => command('RejectConnection', { endpointId: r.id, description: 'Rejected in the simulator web UI' })} done=${`Rejected ${r.name}`}>Reject<//>
         <${Do} kind="small" does=${() => command('DisconnectConnection', { endpointId: r.id })} done=${`Disconnected ${r.name}`}>Disconnect<//>`}
       ${r.provisioning && html`<${Do} kind="small" does=${() => command('FailNextOperation', { resourceId: r.id, message: 'Failure injected in the simulator web UI' })} done=${`The next operation on ${r.name} will fail`}>Fail the next operation<//>`}
-      <button type="button" class="small danger" onClick=${() => { store.picked = new Set([r.key]); changed(); go(within('selected', ['delete'])); }}>Delete…</button></div></section>`;
+      <button type="button" class="small danger" onClick=${() => { store.picked = new Set([r.key]); changed(); go((shownBy(read(location.hash), r) ? within : link)('selected', ['delete'])); }}>Delete…</button></div></section>`;
 }
 
 /** Way shows each hop of the connection and the results of the library's Inspect. @param {{r: Row, stops: number}} props */

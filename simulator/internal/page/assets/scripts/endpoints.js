@@ -1,21 +1,24 @@
 // The endpoint list, grouped by cluster. Endpoints that need attention come first.
 import { html, useState, useRef } from '../preact-htm.js';
 import { go, link, within } from './address.js';
-import { Icon, Mark, Until } from './parts.js';
+import { Icon, Mark, phone, Until } from './parts.js';
 import { changed, store, useStore } from './store.js';
 import { ageOf } from './time.js';
-import { count, endpoints, find, many, matches, others, tones } from './world.js';
+import { count, endpoints, find, many, others, shownBy, tones } from './world.js';
 import { Bar, useOrder } from './list.js';
 
 /** @typedef {import('./world.js').Row} Row */
 
 const manyRows = 60, manyInCluster = 20; // above these counts, groups start collapsed
+const longName = 19; // longer names take the place of the Host column
+const letterWidth = 8; // in pixels; the ch unit would differ between the header and the rows
 
 /** pick selects or deselects an endpoint. @param {Row} r */
 function pick(r) {
   if (!store.picked.delete(r.key)) store.picked.add(r.key);
   const panel = location.hash.slice(2);
-  if (!panel.startsWith('clean')) go(within(store.picked.size ? 'selected' : 'endpoints'), panel.startsWith('selected'));
+  // On a phone the panel would cover the list, so a button opens it.
+  if (!panel.startsWith('clean') && !phone()) go(within(store.picked.size ? 'selected' : 'endpoints'), panel.startsWith('selected'));
   changed();
 }
 
@@ -33,7 +36,8 @@ export function Endpoints({ at }) {
   if (!snapshot) return html`<div class="list"><p class="empty">Connecting…</p></div>`;
   const again = () => draw((/** @type {number} */ n) => n + 1);
   const chosen = find(at.panel === 'new' ? at.parts[1] : at.panel === 'endpoints' ? at.parts[0] : undefined)?.key;
-  const found = all.filter((r) => (!at.only || r.tone === at.only) && matches(r.text, at.text));
+  const found = all.filter((r) => shownBy(at, r));
+  const longest = all.reduce((most, r) => Math.max(most, r.name.length), 0);
   const of = Map.groupBy(found, (r) => r.cluster?.id || '');
   const clusters = [...snapshot.clusters.map((c) => ({ id: c.id, name: c.displayName })), { id: '', name: others }].filter((c) => of.has(c.id)).map((c) => ({ ...c, rows: of.get(c.id) || [] }));
   const total = /** @type {(tone: string) => number} */ ((tone) => count(all, tone));
@@ -42,20 +46,21 @@ export function Endpoints({ at }) {
       <a class="button main phone" href=${link('new')}>Create an endpoint</a></div></div>`;
   }
   return html`<div class="list ${picked.size ? 'picking' : ''}" ref=${ref}>
-    <${Bar} at=${at} label="Filter endpoints" more=${html`<a class="button phone" href=${link('todo')}>Summary</a>`} choices=${[
+    <${Bar} at=${at} label="Filter endpoints" more=${html`<a class="button phone" href=${within(picked.size ? 'selected' : 'todo')}>${picked.size ? `${picked.size} selected` : 'Summary'}</a>`} choices=${[
       ['', 'All', all.length], ...Object.entries(tones).map(([t, name]) => [t, name, total(t), html`<${Mark} tone=${t}/>`])]}/>
-    ${found.length ? html`<table class="rows"><caption class="hidden">Endpoints by cluster</caption>
+    ${found.length ? html`<table class="rows ${longest > longName ? 'long' : ''}" style=${{ '--name': `${longest * letterWidth}px` }}><caption class="hidden">Endpoints by cluster</caption>
       <thead><tr><td></td>${['Name', 'State', 'Subnet', 'IP address', 'Host', 'Age'].map((h) => html`<th scope="col">${h}</th>`)}</tr></thead>
       ${clusters.map((c, i) => html`<${Cluster} key=${c.id} c=${c} chosen=${chosen} at=${at} first=${all.length <= manyRows || i === 0} again=${again}/>`)}</table>`
-      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof tones} */ (at.only)]}”</h2><p>You can filter by name, state, subnet, IP address or cluster.</p></div>`}</div>`;
+      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof tones} */ (at.only)]}”</h2><p>You can filter by name, state, resource group, subnet, IP address or cluster.</p></div>`}</div>`;
 }
 
 /** @param {{c: {id: string, name: string, rows: Row[]}, chosen?: string, at: import('./address.js').Address, first: boolean, again: () => void}} props */
 function Cluster({ c, chosen, at, first, again }) {
-  const { rows } = c, filtered = Boolean(at.only || at.text), open = filtered || (opened.get(c.id) ?? (first || rows.some((r) => r.key === chosen)));
+  const marked = (/** @type {Row} */ r) => r.key === chosen || store.picked.has(r.key);
+  const { rows } = c, filtered = Boolean(at.only || at.text), open = filtered || (opened.get(c.id) ?? (first || rows.some(marked)));
   const broken = count(rows, 'bad');
   const fold = !filtered && rows.length > manyInCluster && !unfolded.has(c.id);
-  const shown = !open ? [] : fold ? rows.filter((r) => r.tone !== 'good' || r.key === chosen) : rows;
+  const shown = !open ? [] : fold ? rows.filter((r) => r.tone !== 'good' || marked(r)) : rows;
   const toggle = () => { opened.set(c.id, !open); again(); };
   return html`<tbody>
     <tr class="group"><th scope="rowgroup" colspan="7"><button type="button" aria-expanded=${String(open)} disabled=${filtered} onClick=${toggle}><${Icon} name="more"/><bdi class="cut">${c.name}</bdi></button>
@@ -69,7 +74,7 @@ function Cluster({ c, chosen, at, first, again }) {
 /** @param {{r: Row, at: import('./address.js').Address, chosen: boolean, picked: boolean}} props */
 const Line = ({ r, at, chosen, picked }) => html`<tr class=${chosen ? 'chosen' : undefined} data-key=${r.key}>
   <td class="mark"><${Mark} tone=${r.tone}/><input type="checkbox" aria-label=${`Select ${r.name}`} checked=${picked} onChange=${() => pick(r)}/></td>
-  <td class="name cut"><a href=${link('endpoints', [r.ref], at)} aria-current=${chosen ? 'true' : undefined}>${r.name}</a></td>
+  <td class="name"><a href=${link('endpoints', [r.ref], at)} aria-current=${chosen ? 'true' : undefined}>${r.name}</a></td>
   <td class="state"><b class=${r.tone === 'good' ? 'soft' : r.tone}>${r.word}</b><span class="soft cut">${r.due ? html`<${Until} at=${r.due} before=${r.word === 'Deleting' ? 'deleted in ' : undefined}/>` : r.why}</span></td>
-  <td class="net soft cut">${r.net || '–'}</td><td class="at soft">${r.address || '–'}</td>
+  <td class="net soft cut" title=${r.net}>${r.net || '–'}</td><td class="at soft">${r.address || '–'}</td>
   <td class="host soft cut" title=${r.here?.host}>${r.here?.host ? r.here.host.split('.')[0] : '–'}</td><td class="age soft">${ageOf(r.created)}</td></tr>`;

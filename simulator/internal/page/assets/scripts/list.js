@@ -2,6 +2,7 @@
 import { html, useRef } from '../preact-htm.js';
 import { go, link, read } from './address.js';
 import { phone } from './parts.js';
+import { changed, store } from './store.js';
 
 /** @typedef {import('./address.js').Address} Address */
 
@@ -68,7 +69,13 @@ export function onKey(event) {
     if (at.text || at.only) {
       if (filter) filter.value = '';
       go(refilter(at, { text: '', only: '' }), true);
-    } else if (location.hash !== link(at.view)) go(link(at.view));
+    } else if (location.hash !== link(at.view)) {
+      if (target.closest('.panel')) /** @type {HTMLElement | null} */ (document.querySelector('.rows .name a[aria-current]'))?.focus();
+      go(link(at.view));
+    } else {
+      store.picked.clear();
+      changed();
+    }
     return;
   }
   if (event.metaKey || event.ctrlKey || event.altKey || target.matches('input:not([type=checkbox]), select, textarea, pre')) return;
@@ -78,12 +85,19 @@ export function onKey(event) {
     return;
   }
   const links = /** @type {HTMLAnchorElement[]} */ (Array.from(document.querySelectorAll('.rows .name a')));
+  if (event.key === 'Enter' && target.matches('.rows .name a')) {
+    event.preventDefault();
+    go(/** @type {HTMLAnchorElement} */ (target).hash);
+    /** @type {HTMLElement | null} */ (document.querySelector('.panel'))?.focus();
+    return;
+  }
   if (event.key === 'x') (target.closest('.rows tr') || document.querySelector('.rows tr.chosen'))?.querySelector('input')?.click();
   const step = { j: 1, ArrowDown: 1, k: -1, ArrowUp: -1 }[event.key];
-  if (!step || !links.length || target.closest('.panel')) return;
+  if (!step || !links.length || target.closest('.panel') && event.key.startsWith('Arrow')) return; // arrows scroll the panel
   event.preventDefault();
-  const focused = links.indexOf(/** @type {HTMLAnchorElement} */ (target)), from = focused < 0 ? links.findIndex((a) => a.ariaCurrent) : focused;
+  const focused = links.findIndex((a) => a.closest('tr')?.contains(target)), from = focused < 0 ? links.findIndex((a) => a.ariaCurrent) : focused;
   const next = links[Math.max(0, Math.min(links.length - 1, from + step))];
   next.focus();
-  if (!phone()) go(next.hash, true); // the panel follows; on a phone Enter opens it
+  // The panel follows, unless it would cover the list or end a selection.
+  if (!phone() && !store.picked.size && at.panel !== 'clean') go(next.hash, true);
 }

@@ -1,13 +1,14 @@
 // The application shell: a list on the left and a detail panel on the right.
 import { html, render, useEffect, useRef } from '../preact-htm.js';
 import { Left, outage } from './active.js';
-import { proceed } from './actions.js';
 import { link, useAddress, within } from './address.js';
-import { Clock, Reset } from './clock.js';
+import { Clock, Load, Reset } from './clock.js';
 import { Connect } from './connect.js';
 import { Endpoint } from './endpoint.js';
 import { Endpoints } from './endpoints.js';
 import { Broken, Faults } from './faults.js';
+import { keepFocus } from './focus.js';
+import { proceed } from './jobs.js';
 import { onKey } from './list.js';
 import { Do, Head, Icon, phone } from './parts.js';
 import { Callers, Request } from './request.js';
@@ -22,14 +23,16 @@ import { count, endpoints, find, nameOf } from './world.js';
 const viewTitles = { endpoints: 'Endpoints', timeline: 'Timeline', faults: 'Faults' };
 
 /** Panel shows what is open. @param {{at: import('./address.js').Address}} props */
-function Panel({ at: { panel, parts } }) {
+function Panel({ at }) {
+  const { panel, parts } = at;
   if (!store.snapshot) return null;
   switch (panel) {
     case 'new': return html`<${Steps} parts=${parts}/>`;
     case 'connect': return html`<${Connect}/>`;
-    case 'clean': return html`<${CleanUp}/>`;
-    case 'selected': return html`<${Selection} what=${parts[0] || ''}/>`;
+    case 'clean': return html`<${CleanUp} at=${at}/>`;
+    case 'selected': return html`<${Selection} at=${at}/>`;
     case 'reset': return html`<${Reset}/>`;
+    case 'load': return html`<${Load}/>`;
     case 'faults': return html`<${Broken}/>`;
     case 'timeline': return parts[0] ? html`<${Request} key=${parts[0]} entry=${Number(parts[0])}/>` : html`<${Callers}/>`;
   }
@@ -40,7 +43,7 @@ function Panel({ at: { panel, parts } }) {
     return html`<${Head} back=${within('endpoints')}><b>${name}</b><//><h2 class="verdict">${name} was not found</h2>
       <p class="cause">The endpoint does not exist in Azure or TiDB Cloud. If it was deleted, the timeline shows by which client.</p><div class="do"><a class="button" href=${link('timeline', [], { text: name })}>View timeline</a></div>`;
   }
-  return endpoints().length ? html`<${Summary}/>` : html`<${Steps} parts=${[]}/>`;
+  return endpoints().length ? html`<${Summary} at=${at}/>` : html`<${Steps} parts=${[]}/>`;
 }
 
 function App() {
@@ -48,10 +51,11 @@ function App() {
   const open = at.parts.length > 0 || !viewTitles[at.panel], all = endpoints(), down = outage(), opened = useRef(false);
   // "New endpoint" is the primary button only if the panel has no primary button.
   const filled = at.panel === 'endpoints' && !at.parts.length && all.length > 0 && count(all, 'good') < all.length;
+  useEffect(() => keepFocus(panel.current), []);
   useEffect(() => { document.title = `${viewTitles[at.view]} - privatelinksim`; }, [at.view]);
   useEffect(() => {
     panel.current?.scrollTo(0, 0);
-    if (phone() && open && !opened.current) panel.current?.focus();
+    if (open && (phone() ? !opened.current : ['load', 'reset'].includes(at.panel))) panel.current?.focus();
     opened.current = open;
   }, [at.panel, at.parts.join('/')]);
   useEffect(() => {

@@ -1,13 +1,17 @@
 // Bulk actions on the selected endpoints, and the "Clean up" panel.
 import { html, useState, useEffect } from '../preact-htm.js';
-import { accept, again, each, remove } from './actions.js';
+import { accept, each } from './actions.js';
 import { go, within } from './address.js';
+import { again, remove } from './jobs.js';
 import { Do, Head, Mark } from './parts.js';
 import { changed, now, say, store, useStore } from './store.js';
-import { endpoints, many, namesOf } from './world.js';
+import { endpoints, many, namesOf, shownBy } from './world.js';
 import { loss } from './verdict.js';
 
-/** @typedef {import('./world.js').Row} Row */
+/**
+ * @typedef {import('./world.js').Row} Row
+ * @typedef {import('./address.js').Address} Address
+ */
 
 /** deed runs an action on all rows, reports progress, and closes the panel. @param {Row[]} rows @param {(r: Row) => Promise<void>} does @param {string} doing @param {string} done */
 const deed = (rows, does, doing, done) => async () => {
@@ -22,24 +26,32 @@ const Removal = ({ rows, more }) => html`<${Do} kind="main danger" more=${more} 
 
 const cancel = () => html`<a class="button" href=${within('endpoints')}>Cancel</a>`;
 
-/** Selection offers actions for the selected rows. If what is set, it confirms that action. @param {{what: string}} props */
-export function Selection({ what }) {
-  const { picked } = useStore(), rows = endpoints().filter((r) => picked.has(r.key));
+/** hiddenNote reports how many endpoints an action skips because of the filter. @param {number} n */
+const hiddenNote = (n) => n > 0 && html`<p class="cause">The filter hides ${many(n, 'more endpoint')}, which will not be changed.</p>`;
+
+/**
+ * Selection offers actions for the selected rows that the filter shows. If the route names an action,
+ * it asks to confirm that action.
+ * @param {{at: Address}} props
+ */
+export function Selection({ at }) {
+  const { picked } = useStore(), what = at.parts[0] || '', selected = endpoints().filter((r) => picked.has(r.key)), rows = selected.filter((r) => shownBy(at, r));
+  const hidden = hiddenNote(selected.length - rows.length);
   const one = rows.length === 1, them = one ? rows[0].name : many(rows.length, 'endpoint');
   const acceptable = rows.filter((r) => r.tone === 'wait'), renewable = rows.filter((r) => r.provisioning && r.cluster);
   const anew = (/** @type {string} */ kind) => html`<${Do} kind=${kind} does=${deed(renewable, again, 'Deleting', 'Re-creating')}>Re-create${kind && ` ${one ? them : renewable.length}`}<//>`;
   const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.name}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
-  const head = html`<${Head} back=${within('endpoints')}>${what ? 'All endpoints' : 'Selection'}<//>`;
-  if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>`;
+  const head = html`<${Head} back=${within('endpoints')}>Selection<//>`;
+  if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>${hidden}`;
   if (what === 'accept' && acceptable.length) {
-    return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>
+    return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${hidden}
       <${Do} kind="main" more=${cancel()} does=${deed(acceptable, accept, 'Accepting', 'Accepted')}>Accept ${them}<//>${list}`;
   }
   if (what === 'again' && renewable.length) {
-    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${loss(rows)}</p>
+    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${loss(rows)}</p>${hidden}
       <div class="group-buttons">${anew('main')}${cancel()}</div>${list}`;
   }
-  return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>
+  return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${hidden}
     <${Removal} rows=${rows} more=${what || !renewable.length ? cancel() : anew('')}/>${list}`;
 }
 
@@ -52,19 +64,19 @@ const forgotten = [
   ['Failed, replaced or wrong IP address', (r) => ['Failed', 'Wrong address', 'Replaced'].includes(r.word)],
 ];
 
-/** CleanUp selects orphaned and broken endpoints for deletion. */
-export function CleanUp() {
-  const { picked } = useStore(), all = endpoints(), rows = all.filter((r) => picked.has(r.key));
+/** CleanUp selects orphaned and broken endpoints for deletion, among those that the filter shows. @param {{at: Address}} props */
+export function CleanUp({ at }) {
+  const { picked } = useStore(), all = endpoints().filter((r) => shownBy(at, r)), rows = all.filter((r) => picked.has(r.key));
   const [sets, set] = useState([true, true, true, false]);
   const tick = (/** @type {boolean[]} */ on) => {
     set(on);
     store.picked = new Set(all.filter((r) => forgotten.some(([, fits], i) => on[i] && fits(r))).map((r) => r.key));
     changed();
   };
-  useEffect(() => tick(sets), []);
+  useEffect(() => tick(sets), [at.only, at.text]);
   return html`<${Head} back=${within('endpoints')}>Clean up<//>
     <h2 class="verdict">${rows.length ? `Delete ${many(rows.length, 'endpoint')}?` : 'No endpoints selected'}</h2>
-    <p class="cause">${rows.length ? html`${loss(rows)} The endpoints will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>
+    <p class="cause">${rows.length ? html`${loss(rows)} The endpoints will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}
     ${rows.length > 0 && html`<${Removal} rows=${rows} more=${cancel()}/>`}
     <section><h3>Endpoints to include</h3><ul class="todo">${forgotten.map(([title, fits], i) => {
       const found = all.filter(fits);

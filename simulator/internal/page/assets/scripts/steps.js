@@ -36,7 +36,7 @@ export function Steps({ parts: [groupId, ref] }) {
   ];
   return html`<${Head} back=${within('endpoints')} shut=${endpoints().length > 0}>New endpoint<//>
     <h2 class="verdict">${verdict}</h2><p class="cause">Step ${at} of 4. Each step sends the same requests as the Azure portal or the TiDB Cloud console.</p>
-    <ol class="steps">${steps.map(([title, done, back, form], i) => html`<li key=${title} class=${i + 1 < at ? 'done' : i + 1 === at ? 'now' : 'later'} aria-current=${i + 1 === at ? 'step' : undefined}>
+    <ol class="steps">${steps.map(([title, done, back, form], i) => html`<li key=${title} tabindex="-1" class=${i + 1 < at ? 'done' : i + 1 === at ? 'now' : 'later'} aria-current=${i + 1 === at ? 'step' : undefined}>
       <span class="mark">${i + 1 < at ? html`<${Icon} name="good"/>` : i + 1}</span><h3>${title}</h3>
       ${i + 1 < at && (back ? html`<a class="soft" href=${back} aria-label=${`${title}: ${done}. Change this step`}>${done}</a>` : html`<p class="soft">${done}</p>`)}${form && html`<div class="form">${form}</div>`}</li>`)}</ol>`;
 }

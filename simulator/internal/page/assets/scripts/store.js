@@ -18,6 +18,7 @@ import { call, command, Silence } from './api.js';
  * @typedef {{until?: string, azure?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance
  * @typedef {{faults: Fault[], failures: Failure[], settings?: {readLag?: Hindrance, endpointLimit?: Hindrance}}} Faults
  * @typedef {{text: string, bad?: boolean}} Message
+ * @typedef {{works: boolean, reason?: string}} Judgment
  */
 
 export const store = {
@@ -27,12 +28,14 @@ export const store = {
   lost: 0, // when the stream was lost, as performance.now()
   lostAt: 0, // when the stream was lost, as Date.now()
   snapshot: /** @type {Snapshot | null} */ (null),
+  verdicts: /** @type {Record<string, Judgment | undefined>} */ ({}), // by lower-case endpoint ID
   times: /** @type {Map<string, {createdAt: string, dueAt?: string}>} */ (new Map()), // by lower-case endpoint ID
   entries: /** @type {Entry[]} */ ([]),
   faults: /** @type {Faults} */ ({ faults: [], failures: [] }),
   routes: /** @type {string[]} */ ([]),
   owners: /** @type {Map<string, string>} */ (new Map()), // endpoint ID by TiDB Cloud's connection ID
   picked: /** @type {Set<string>} */ (new Set()), // keys of the selected endpoints
+  file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
 };
 
@@ -158,11 +161,12 @@ async function refresh() {
 async function readAll() {
   const world = store.status?.world;
   const after = store.entries.at(-1)?.Number || 0;
-  const [snapshot, faults, journal, times, routes] = await Promise.all([
-    call('GET', 'snapshot'), call('GET', 'faults'), call('GET', 'journal?after=' + after), command('EndpointTimes'), call('GET', 'routes'),
+  const [{ snapshot, verdicts }, faults, journal, times, routes] = await Promise.all([
+    call('GET', 'verdicts'), call('GET', 'faults'), call('GET', 'journal?after=' + after), command('EndpointTimes'), call('GET', 'routes'),
   ]);
   if (world !== store.status?.world) { more = true; return; } // the state was replaced meanwhile
   store.snapshot = snapshot;
+  store.verdicts = verdicts;
   store.faults = faults;
   store.routes = routes.routes;
   store.times = new Map(Object.entries(times.privateEndpoints).map(([id, t]) => [id.toLowerCase(), t]));

@@ -5,7 +5,7 @@ import { changes } from './deeds.js';
 import { Head, Mark } from './parts.js';
 import { changed, store } from './store.js';
 import { moment } from './time.js';
-import { count, endpoints, many, namesOf } from './world.js';
+import { count, endpoints, many, namesOf, shownBy } from './world.js';
 import { CopyEnvironment } from './connect.js';
 
 /** @typedef {import('./world.js').Row} Row */
@@ -17,18 +17,19 @@ function choose(rows, what) {
   go(within('selected', [what]));
 }
 
-export function Summary() {
-  const all = endpoints(), of = (/** @type {string} */ tone) => count(all, tone), wait = all.filter((r) => r.tone === 'wait');
+/** Summary covers the endpoints that the list's filter shows. @param {{at: import('./address.js').Address}} props */
+export function Summary({ at }) {
+  const all = endpoints().filter((r) => shownBy(at, r)), filtered = all.length < endpoints().length, of = (/** @type {string} */ tone) => count(all, tone), wait = all.filter((r) => r.tone === 'wait');
   const bad = all.filter((r) => r.tone === 'bad'), gone = bad.filter((r) => r.word === 'Deleted in Azure'), paused = bad.filter((r) => r.word === 'Cluster paused');
-  const anew = bad.filter((r) => !gone.includes(r) && !paused.includes(r)), clusters = store.snapshot?.clusters.length || 0;
+  const anew = bad.filter((r) => !gone.includes(r) && !paused.includes(r) && r.word !== 'Unreachable'), clusters = new Set(all.flatMap((r) => r.cluster?.id || [])).size;
   const parts = [bad.length && `${many(bad.length, 'is', 'are')} broken`, wait.length && `${many(wait.length, 'is', 'are')} waiting to be accepted`, of('busy') && `${of('busy')} in progress`].filter(Boolean).join(', ');
   /** @type {(tone: string, rows: Row[], text: string, label: string, what: string) => unknown} */
   const item = (tone, rows, text, label, what) => rows.length > 0 && html`<li><${Mark} tone=${tone}/><b>${text}</b>
     <button type="button" class="small" onClick=${() => choose(rows, what)}>${label}</button><span></span><span class="soft names">${namesOf(rows)}</span></li>`;
-  return html`<${Head} back=${within('endpoints')} shut=${false} more=${html`<a class="button plain small shut push" href=${within('clean')}>Clean up…</a>`}>All endpoints<//>
-    <h2 class="verdict">${of('good') === all.length ? 'All endpoints are working' : `${of('good')} of ${many(all.length, 'endpoint')} ${of('good') === 1 ? 'works' : 'work'}`}</h2>
-    <p class="cause">${parts ? parts + '.' : `${many(all.length, 'endpoint')} to ${many(clusters, 'cluster')}. To connect a client, copy the environment variables.`}</p>
-    ${!parts && html`<${CopyEnvironment}/>`}
+  return html`<${Head} back=${within('endpoints')} shut=${false} more=${html`<a class="button plain small shut push" href=${within('clean')}>Clean up…</a>`}>${filtered ? 'Filtered endpoints' : 'All endpoints'}<//>
+    <h2 class="verdict">${!all.length ? 'No endpoints match the filter' : of('good') === all.length ? `All ${filtered ? 'matching ' : ''}endpoints are working` : all.length === 1 ? `${all[0].name} does not work${all[0].tone === 'bad' ? '' : ' yet'}` : `${of('good')} of ${many(all.length, 'endpoint')} ${of('good') === 1 ? 'works' : 'work'}`}</h2>
+    <p class="cause">${parts ? parts + '.' : !all.length ? 'Change or clear the filter to see endpoints.' : `${many(all.length, 'endpoint')} to ${many(clusters, 'cluster')}. To connect a client, copy the environment variables.`}</p>
+    ${!parts && all.length > 0 && html`<${CopyEnvironment}/>`}
     ${parts && html`<ul class="todo">
       ${item('bad', anew, `${anew.length} must be re-created`, 'Re-create…', 'again')}
       ${item('wait', wait, `${many(wait.length, 'is', 'are')} waiting to be accepted`, 'Accept…', 'accept')}

@@ -39,5 +39,5 @@ export function Timeline({ at }) {
 
 /** @param {{d: import('./deeds.js').Deed, at: import('./address.js').Address, chosen: boolean}} props */
 const Happened = ({ d, at, chosen }) => html`<tr class=${chosen ? 'chosen' : undefined}><td class="soft">${clockTime(d.at)}</td><td class="who"><${Icon} name=${d.icon}/><span class="cut">${d.who}</span></td>
-    <td class="name cut"><a href=${link('timeline', [String(d.number)], at)} aria-current=${chosen ? 'true' : undefined}><${Sentence} d=${d} who=${false}/></a></td><td class="to ${d.bad && !d.challenge ? 'bad' : 'soft'}">${d.result}</td></tr>
+    <td class="name"><a href=${link('timeline', [String(d.number)], at)} aria-current=${chosen ? 'true' : undefined}><${Sentence} d=${d} who=${false}/></a></td><td class="to ${d.bad && !d.challenge ? 'bad' : 'soft'}">${d.result}</td></tr>
   ${d.effects.filter((f) => !f.minor && f.at > d.at).map((f) => html`<tr class="fx" key=${f.number}><td>+${span(f.at - d.at, true)}</td><td>${f.who}</td><td class="cut">${f.what}</td><td class=${f.word === 'Active' ? 'good' : f.word === 'Failed' ? 'bad' : undefined}>${f.word}</td></tr>`)}`;

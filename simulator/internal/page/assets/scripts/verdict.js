@@ -1,8 +1,9 @@
 // The status text for an endpoint: a one-line summary, the cause and the suggested action.
 import { html } from '../preact-htm.js';
-import { again, nextEvent, remove, skip } from './actions.js';
+import { nextEvent, skip } from './actions.js';
 import { send } from './api.js';
 import { go, within } from './address.js';
+import { again, remove } from './jobs.js';
 import { Copy, Do, Until } from './parts.js';
 import { now, store } from './store.js';
 import { span } from './time.js';
@@ -15,7 +16,7 @@ import { find, nameOf, networkOf } from './world.js';
 
 /** @param {Row} r */
 const anew = (r) => html`<${Do} kind="main" does=${() => again(r)} done=${`Re-creating ${r.name}`}
-  note=${html`Takes about 6 minutes.<br/>Affects only this endpoint.`}>Delete and re-create<//>`;
+  note=${html`Takes about 6 minutes.<br/>Keeps the endpoint’s settings.`}>Delete and re-create<//>`;
 
 /** next is the button that advances the clock to the next event. */
 const next = () => html`<${Do} kind="main" does=${nextEvent} why=${!store.status?.clock.next && 'No events are pending.'}
@@ -31,9 +32,10 @@ export function verdictOf(r, reach = '') {
   const soon = r.due > now() ? html` in ${span(r.due - now())}` : ' soon';
   switch (r.word) {
     case 'Active':
-      if (reach) return { verdict: nobody, cause: reach, todo: anew(r), stops: 3 };
+      if (reach) return { verdict: nobody, cause: reach, todo: null, stops: 3 };
       return { verdict: `${r.name} is ready for connections`, cause: html`Clients in ${nameOf(networkOf(r.subnetId))} can reach ${cluster} through this endpoint.`, stops: 9,
         todo: html`<${Copy} kind="main" text=${r.here?.host || ''} what="the host name" note="Port 4000, user root">Copy host<//>` };
+    case 'Unreachable': return { verdict: nobody, cause: `Reason: ${r.why || 'not reported'}.`, todo: null, stops: 3 };
     case 'Approved': return { verdict: `${r.name} is connected`, cause: 'The endpoint points to a service that is not a TiDB Cloud cluster.', todo: null, stops: 9 };
     case 'Wrong address': return { verdict: nobody, stops: 2, todo: anew(r),
       cause: html`The endpoint is registered in TiDB Cloud with <b>${r.here?.privateIpAddress || 'no IP address'}</b>, but its IP address is <b>${r.address}</b>. The host name resolves to the wrong address.` };
@@ -45,7 +47,7 @@ export function verdictOf(r, reach = '') {
       : { verdict: `TiDB Cloud could not accept ${r.name}`, cause: html`Reason: <b>${r.here?.message || 'not reported'}</b>`, todo: anew(r), stops: 2 };
     case 'Deleted in Azure': return { verdict: `${r.name} no longer exists in Azure`, cause: 'The endpoint is still registered in TiDB Cloud, but clients cannot connect through it.', stops: 0,
       todo: html`<${Do} kind="main" does=${() => remove(r)} done=${`Removing ${r.name} from TiDB Cloud`} note="No clients are affected.">Remove from TiDB Cloud<//>` };
-    case 'Cluster paused': return { verdict: nobody, cause: html`${cluster} is paused. It accepts no connections until it is resumed.`, stops: 3,
+    case 'Cluster paused': return { verdict: nobody, cause: html`${cluster} is ${r.cluster?.state === 'RESUMING' ? 'resuming' : 'paused'}. It accepts no connections until it has resumed.`, stops: 3,
       todo: r.cluster?.state === 'PAUSED' ? html`<${Do} kind="main" does=${() => send('POST', `/v1beta1/clusters/${r.cluster?.id}:resumeCluster`, {})} done="Resuming the cluster">Resume the cluster<//>` : next() };
     case 'Discovered': return { verdict: `${r.name} is waiting to be accepted`, cause: html`The endpoint is provisioned in Azure, and ${cluster} has discovered it.`, stops: 2,
       todo: html`<div class="do"><button type="button" class="main" onClick=${() => go(within('new', [r.group?.id || '', r.ref]))}>Verify and accept</button><span>Activation takes about 5 minutes.</span></div>` };

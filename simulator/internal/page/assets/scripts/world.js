@@ -49,14 +49,15 @@ export function endpoints() {
     const owner = owners.get(p.id.toLowerCase());
     if (owner) owners.set(p.alias.toLowerCase(), owner);
   }
-  const registered = new Map(s.connections.map((c) => [c.endpointId.toLowerCase(), c]));
+  const registered = Map.groupBy(s.connections, (c) => c.endpointId.toLowerCase());
   const names = new Map();
   const all = s.privateEndpoints.map((e) => {
-    const key = e.id.toLowerCase(), here = registered.get(key);
+    const key = e.id.toLowerCase(), owner = owners.get(e.target.toLowerCase()), listed = registered.get(key) || [];
+    const here = listed.findLast((c) => c.nodeGroupId === owner?.group.id) || listed.at(-1);
     registered.delete(key);
-    return rowOf(e, here, owners.get(here ? here.nodeGroupId : e.target.toLowerCase()));
+    return rowOf(e, here, here ? owners.get(here.nodeGroupId) : owner);
   });
-  for (const c of registered.values()) all.push(rowOf({ id: c.endpointId }, c, owners.get(c.nodeGroupId)));
+  for (const [c] of registered.values()) all.push(rowOf({ id: c.endpointId }, c, owners.get(c.nodeGroupId)));
   for (const r of all) names.set(r.name, (names.get(r.name) || 0) + 1);
   for (const r of all) if (names.get(r.name) > 1) r.ref = r.id; // a name alone would be ambiguous
   byName = new Map(all.flatMap((r) => [[r.ref, r], [r.key, r]]));
@@ -84,8 +85,8 @@ function rowOf(e, here, owner) {
     address: e.privateIpAddress || here?.privateIpAddress || '', provisioning: e.provisioningState || '', connection: e.connectionStatus || '',
     here, ...owner, created: times?.createdAt, due: times?.dueAt ? Date.parse(times.dueAt) : 0,
   };
-  const [word, tone, why] = stateOf(r);
-  const text = [r.id, r.name, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others, r.cluster?.id, here?.host].join(' ').toLowerCase();
+  const [word, tone, why] = stateOf(r, store.verdicts[key]), resourceGroup = e.id.split('/')[4];
+  const text = [r.name, resourceGroup, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
   return { ...r, word, tone, why, text };
 }
 
@@ -95,15 +96,19 @@ export const others = 'Other services';
 const byOwner = 'by the cluster owner';
 
 /**
- * stateOf returns the worst state that either cloud reports, its group, and the reason.
+ * stateOf returns an endpoint's state, its group, and the reason. The server's verdict decides
+ * whether the endpoint works. The other cases only name the state of an endpoint that does not.
  * @param {Omit<Row, 'word' | 'tone' | 'why' | 'text'>} r
+ * @param {import('./store.js').Judgment | undefined} verdict
  * @returns {[string, Tone, string]}
  */
-function stateOf({ provisioning, connection, here, address, cluster, group }) {
+function stateOf({ provisioning, connection, here, address, cluster, group }, verdict) {
   const status = here?.state;
   if (!provisioning) return status === 'DELETING' ? ['Deleting', 'busy', 'in TiDB Cloud'] : ['Deleted in Azure', 'bad', 'still registered in TiDB Cloud'];
   if (provisioning === 'Deleting') return ['Deleting', 'busy', ''];
-  if (provisioning === 'Failed') return ['Failed', 'bad', 'the last Azure operation failed'];
+  const lastFailed = provisioning === 'Failed' ? 'the last Azure operation failed' : '';
+  if (verdict?.works) return ['Active', 'good', lastFailed];
+  if (lastFailed && status !== 'ACTIVE') return ['Failed', 'bad', lastFailed];
   if (provisioning === 'Updating' && !here && connection !== 'Approved') return ['Creating', 'busy', ''];
   if (status === 'DELETING') return ['Deleting', 'busy', 'in TiDB Cloud'];
   if (status === 'FAILED') return ['Failed', 'bad', here?.message || 'TiDB Cloud could not accept it'];
@@ -115,7 +120,7 @@ function stateOf({ provisioning, connection, here, address, cluster, group }) {
   if (connection !== 'Approved') return ['Replaced', 'bad', 're-created after it was accepted'];
   if (here?.privateIpAddress !== address) return ['Wrong address', 'bad', `expected ${here?.privateIpAddress || 'no IP address'}`];
   if (['PAUSING', 'PAUSED', 'RESUMING'].includes(cluster?.state || '')) return ['Cluster paused', 'bad', 'not accepting connections'];
-  return ['Active', 'good', ''];
+  return ['Unreachable', 'bad', verdict?.reason || ''];
 }
 
 /** count returns how many rows have a tone. @param {Row[]} list @param {string} tone */
@@ -123,6 +128,15 @@ export const count = (list, tone) => list.filter((r) => r.tone === tone).length;
 
 /** matches reports whether a text contains every word of a filter. @param {string} text @param {string} filter */
 export const matches = (text, filter) => filter.toLowerCase().split(/\s+/).every((w) => text.includes(w));
+
+/**
+ * shownBy reports whether the list's filter shows an endpoint. Resource IDs and host names share
+ * most of their words, so they match only from their beginning.
+ * @param {{only: string, text: string}} filter
+ * @param {Row} r
+ */
+export const shownBy = ({ only, text }, r) => (!only || r.tone === only) && text.toLowerCase().split(/\s+/).every((w) =>
+  r.text.includes(w) || w === r.cluster?.id || r.here?.host.startsWith(w) || w.startsWith('/subscriptions/') && r.key.startsWith(w));
 
 /** namesOf lists the first four names. @param {Row[]} list */
 export const namesOf = (list) => list.slice(0, 4).map((r) => r.name).join(', ') + (list.length > 4 ? ` and ${list.length - 4} more` : '');

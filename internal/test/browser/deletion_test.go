@@ -1,0 +1,128 @@
+package browser
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// get calls the control API and decodes the response.
+func (w *world) get(call string, into any) {
+	w.Helper()
+	request, err := http.NewRequestWithContext(w.Context(), http.MethodGet, w.base+"/_sim/"+call, nil)
+	w.must(err)
+	response, err := http.DefaultClient.Do(request)
+	w.must(err)
+	defer func() { _ = response.Body.Close() }()
+	w.must(json.NewDecoder(response.Body).Decode(into))
+}
+
+// deletions returns the clouds that have accepted a DELETE request, in order.
+func (w *world) deletions() (clouds []string) {
+	w.Helper()
+	var journal struct{ Entries []simulator.Entry }
+	w.get("journal", &journal)
+	for _, e := range journal.Entries {
+		if e.Method == http.MethodDelete && e.Status < http.StatusBadRequest {
+			clouds = append(clouds, e.Cloud)
+		}
+	}
+	return clouds
+}
+
+// TestDeniedDeletion checks that the registration is kept if Azure denies a deletion or fails after
+// accepting it, and is deleted once Azure has deleted the endpoint.
+func TestDeniedDeletion(t *testing.T) {
+	t.Parallel()
+	onBothServers(t, func(t *testing.T, w *world) {
+		for _, name := range []string{"locked", "failing"} {
+			w.connect(name, w.cluster, "")
+		}
+		w.command("AddLock", "scope", w.endpointID("locked"))
+		w.command("FailNextOperation", "resourceId", w.endpointID("failing"))
+		b := open(t, w.page("#/endpoints/locked"))
+		b.click("Delete…")
+		b.click("Delete locked")
+		b.until(`document.querySelector('.panel .refused').innerText.startsWith('Azure returned an error')`)
+
+		deleteFailing := func() {
+			b.click("failing")
+			b.verdict("failing is ready for connections")
+			b.click("Delete…")
+			b.click("Delete failing")
+			b.sees("Started deleting failing")
+		}
+		deleteFailing()
+		b.settleUntil(w, `document.body.innerText.includes('Could not delete failing.')`)
+		if got := w.status("locked") + " " + w.status("failing"); got != "ACTIVE ACTIVE" {
+			t.Errorf("the registrations are %q, want both ACTIVE", got)
+		}
+
+		deleteFailing()
+		b.settleUntil(w, names+`.join() === 'locked'`)
+		if diff := cmp.Diff([]string{"azure", "azure", "tidbcloud"}, w.deletions()); diff != "" {
+			t.Errorf("deletions (-want +got):\n%s", diff)
+		}
+		b.quiet()
+	})
+}
+
+// TestDeletionFollowsThePlan checks that a rejected endpoint loses its registration first, as with
+// Disconnect, and that the deletion continues after an outage.
+func TestDeletionFollowsThePlan(t *testing.T) {
+	t.Parallel()
+	w := newServedWorld(t)
+	w.connect("pe", w.cluster, "")
+	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+	w.post("faults", `{"kind":"refuse","status":503,"cloud":"azure","method":"DELETE"}`)
+	b := open(t, w.page("#/clean"))
+	b.click("Delete pe")
+	b.settleUntil(w, `document.body.innerText.includes('No endpoints yet')`)
+	if diff := cmp.Diff([]string{"tidbcloud", "azure"}, w.deletions()); diff != "" {
+		t.Errorf("deletions (-want +got):\n%s", diff)
+	}
+	b.quiet()
+}
+
+// TestRecreationKeepsSettings checks that a re-created endpoint has the tags, static IP address,
+// network interface name and private DNS zone group of the old one.
+func TestRecreationKeepsSettings(t *testing.T) {
+	t.Parallel()
+	onBothServers(t, func(t *testing.T, w *world) {
+		id, version := w.endpointID("pe"), "?api-version=2025-09-01"
+		zone := strings.Replace(id, "privateEndpoints/pe", "privateDnsZones/example.internal", 1)
+		w.send("PUT", zone+"?api-version=2024-06-01", `{"location":"global"}`)
+		w.send("PUT", id+version, fmt.Sprintf(`{"location":"eastus2","tags":{"team":"orders"},"properties":{"subnet":{"id":%q},"customNetworkInterfaceName":"nic-orders",
+			"ipConfigurations":[{"name":"static","properties":{"privateIPAddress":"10.0.0.50"}}],
+			"manualPrivateLinkServiceConnections":[{"name":"c","properties":{"privateLinkServiceId":%q}}]}}`, w.subnet, w.cluster.ServiceID))
+		w.settle()
+		w.send("PUT", id+"/privateDnsZoneGroups/default"+version, fmt.Sprintf(`{"properties":{"privateDnsZoneConfigs":[{"name":"z","properties":{"privateDnsZoneId":%q}}]}}`, zone))
+		w.accept("pe", w.cluster, "10.0.0.50")
+		w.settle()
+		w.command("RejectConnection", "endpointId", id)
+
+		b := open(t, w.page("#/endpoints/pe"))
+		b.click("Delete and re-create")
+		b.settleUntil(w, heading+` === 'pe is ready for connections'`)
+		if got := w.address("pe"); got != "10.0.0.50" {
+			t.Errorf("the IP address is %s, want 10.0.0.50", got)
+		}
+		for path, wanted := range map[string][]string{id: {`"team":"orders"`, `/networkInterfaces/nic-orders"`}, id + "/privateDnsZoneGroups/default": {zone}} {
+			var document struct{ Body json.RawMessage }
+			w.get("documents?path="+url.QueryEscape(path+version), &document)
+			for _, want := range wanted {
+				if !strings.Contains(string(document.Body), want) {
+					t.Errorf("%s is missing in %s", want, document.Body)
+				}
+			}
+		}
+		b.quiet()
+	})
+}
