@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,20 +13,23 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// scope returns the subscriptions and clusters to audit. Flags override the defaults. Without
-// either, it selects all clusters. Without --subscription, it adds the subscriptions in which TiDB
-// Cloud lists endpoints. elsewhere is a note about the subscriptions that were skipped.
-func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (scope endpoint.AuditScope, elsewhere string, err error) {
-	for _, text := range orDefault(clusters, s.defaults.cluster) {
+// scope returns the subscriptions and clusters to audit. Without clusters, it selects all of them.
+// Without --subscription, it adds the subscriptions in which TiDB Cloud lists endpoints. The
+// warnings name the subscriptions that were skipped.
+func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (scope endpoint.AuditScope, warnings []string, err error) {
+	for _, text := range clusters {
 		id, err := s.clusterID(ctx, failure.Pasted(text))
 		if err != nil {
-			return scope, "", err
+			return scope, nil, err
 		}
 		scope.ClusterIDs = append(scope.ClusterIDs, id)
 	}
 	listed, err := s.everywhere(ctx)
+	if err != nil && len(clusters) == 0 {
+		return scope, nil, err
+	}
 	if err != nil {
-		elsewhere = "Other subscriptions were not audited because listing the endpoints of all clusters failed: " + s.words.problems(err)[0].text + "\n"
+		warnings = append(warnings, "other subscriptions were not audited because listing the endpoints of all clusters failed: "+s.words.problems(err)[0].text)
 	}
 	for _, text := range orDefault(subscriptions, s.defaults.subscription) {
 		scope.SubscriptionIDs = append(scope.SubscriptionIDs, failure.Pasted(text))
@@ -46,6 +50,15 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 				scope.ClusterIDs = append(scope.ClusterIDs, c.NodeGroup.Cluster)
 			}
 		}
+		all, _ := s.allClusters(ctx) // adds those without registrations; a narrow API key may list none
+		for _, c := range all {
+			if strings.HasPrefix(c.RegionID, "azure-") && !slices.Contains(scope.ClusterIDs, c.ClusterID) {
+				scope.ClusterIDs = append(scope.ClusterIDs, c.ClusterID)
+			}
+		}
+		if len(scope.ClusterIDs) == 0 {
+			return scope, nil, errors.New("the API key has access to no cluster on Azure, so there is nothing to compare the private endpoints with")
+		}
 	}
 	for _, subscription := range slices.Sorted(maps.Keys(others)) {
 		if len(subscriptions) == 0 && s.readable(ctx, subscription) {
@@ -56,9 +69,20 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 		if len(subscriptions) == 0 {
 			why = "Your Azure credential cannot list its private endpoints"
 		}
-		elsewhere += fmt.Sprintf("Skipped subscription %s, where TiDB Cloud lists %d endpoint(s). %s.\n", subscription, others[subscription], why)
+		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %d endpoint(s). %s.", subscription, others[subscription], why))
 	}
-	return scope, elsewhere, nil
+	return scope, warnings, nil
+}
+
+// pausedClusters returns a warning for each paused cluster. Its endpoints need no repair, so they
+// have no findings, but they do not work either.
+func (s *session) pausedClusters(ctx context.Context, ids []string) (warnings []string) {
+	for _, id := range ids {
+		if state := s.cluster(ctx, id).State; stoppedState(state) == statePaused {
+			warnings = append(warnings, fmt.Sprintf("cluster %s is %s; none of its endpoints works until it has been resumed", s.clusterLabel(ctx, id), state))
+		}
+	}
+	return warnings
 }
 
 // readable reports whether the private endpoints of a subscription can be listed.
@@ -70,7 +94,8 @@ func (s *session) readable(ctx context.Context, subscription string) bool {
 // mender builds the command lines that fix audit findings.
 type mender struct {
 	defaults defaults
-	again    []string // global flags that select the same profile and simulator
+	implied  endpoint.NodeGroupID // the node group that a command uses without flags, if known
+	again    []string             // global flags that select the same profile and simulator
 }
 
 // again returns the global flags that a suggested command must repeat.
@@ -88,23 +113,40 @@ func (a *app) again() (flags []string) {
 	return flags
 }
 
-// command returns the command line for one finding. It deletes only what is safe to delete.
-func (m mender) command(f endpoint.Finding) string {
-	if f.NodeGroup == (endpoint.NodeGroupID{}) && len(f.SafeToDelete) > 0 {
+// command returns the command line for one finding. The command deletes the endpoint only if it is
+// disposable.
+func (m mender) command(f endpoint.Finding, disposable bool) string {
+	disposable = disposable && len(f.SafeToDelete) > 0
+	if f.NodeGroup == (endpoint.NodeGroupID{}) && disposable {
 		return "az network private-endpoint delete --ids " + quoted(f.EndpointID)
 	}
 	verb := "inspect"
 	if f.Kind == endpoint.FindingKindNotRegistered && f.NodeGroup != (endpoint.NodeGroupID{}) {
 		verb = "connect"
-	} else if len(f.SafeToDelete) > 0 {
+	} else if disposable {
 		verb = "disconnect"
 	}
 	line := []string{verb, names{}.shortest(m.defaults, nil, f.EndpointID)}
-	if f.NodeGroup.Cluster != "" && f.NodeGroup.Cluster != m.defaults.cluster {
+	if f.NodeGroup.Cluster != "" && f.NodeGroup != m.implied {
 		line = append(line, "--cluster", f.NodeGroup.Cluster, "--node-group", f.NodeGroup.ID)
 	}
 	if subnet, err := (names{}).subnetID(m.defaults, m.defaults.subnet); verb == "connect" && m.defaults.subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
 		line = append(line, "--subnet", f.SubnetID.String())
 	}
 	return commandLine(append(line, m.again...))
+}
+
+// mender returns the builder of the commands that fix findings.
+func (a *app) mender(ctx context.Context, s *session) mender {
+	m := mender{defaults: s.defaults, again: a.again()}
+	id, err := s.clusterID(ctx, s.defaults.cluster)
+	if err != nil || id == "" {
+		return m // each command then names its cluster
+	}
+	for _, group := range s.cluster(ctx, id).TidbNodeSetting.TidbNodeGroups {
+		if group.TidbNodeGroupID == s.defaults.nodeGroup || s.defaults.nodeGroup == "" && group.IsDefaultGroup {
+			m.implied = endpoint.NodeGroupID{Cluster: id, ID: group.TidbNodeGroupID}
+		}
+	}
+	return m
 }

@@ -5,16 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/cloud"
-	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // openClouds connects to the real clouds, or to whatever the environment puts in
@@ -25,42 +22,18 @@ func (a *app) openClouds(ctx context.Context, named func(defaults) error) (*sess
 		return nil, err
 	}
 	a.tellOverridden()
-	to, client, err := lead(addresses{strings.TrimSuffix(a.getenv(envResourceManager), "/"), a.getenv(envAuthority), a.getenv(envTiDBCloud)})
-	if err != nil {
-		return nil, err
-	}
-	options, identity := azureOptions(to, client)
-	azure, err := azidentity.NewDefaultAzureCredential(identity)
-	if err != nil {
-		return nil, err
-	}
-	tidb, err := a.tidbCredential(ctx)
+	config, err := a.cloudConfig(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return a.connectTo(parts{
-		azure: azure, tidb: tidb, options: options, address: to.tidb, now: time.Now,
+		azure: config.AzureCredential, tidb: config.TiDBCredential, options: config.ClientOptions, address: config.TiDBEndpoint, now: time.Now,
 		session: session{
 			defaults: d,
 			real:     func(d time.Duration) time.Duration { return d },
 			close:    func() error { return nil },
 		},
 	})
-}
-
-// azureOptions returns the options of clients and of the credential.
-func azureOptions(to addresses, client *http.Client) (azcore.ClientOptions, *azidentity.DefaultAzureCredentialOptions) {
-	options := azcore.ClientOptions{Transport: client}
-	identity := &azidentity.DefaultAzureCredentialOptions{ClientOptions: options}
-	identity.Cloud.ActiveDirectoryAuthorityHost = to.authority
-	if to.manager != "" {
-		options.Cloud = cloud.Configuration{
-			ActiveDirectoryAuthorityHost: to.authority,
-			Services:                     map[cloud.ServiceName]cloud.ServiceConfiguration{cloud.ResourceManager: {Endpoint: to.manager, Audience: to.manager}},
-		}
-		identity.DisableInstanceDiscovery = true // the public one does not know other authorities
-	}
-	return options, identity
 }
 
 // environment returns the defaults that the environment and the profile set. The profile's node
@@ -90,7 +63,7 @@ func (a *app) tellOverridden() {
 	for _, v := range [][2]string{{"cluster", envCluster}, {"node-group", envNodeGroup}, {"subscription", envSubscription}} {
 		kept, set := profile[v[0]], failure.Pasted(a.getenv(v[1]))
 		if kept != "" && set != "" && !strings.EqualFold(kept, set) {
-			fmt.Fprintf(a.log, "Warning: %s=%s overrides %s %s from profile %q. Unset the variable to use the profile's value.\n", v[1], set, v[0], kept, a.profileName())
+			a.warn(fmt.Sprintf("%s=%s overrides %s %s from profile %q. Unset the variable to use the profile's value.", v[1], set, v[0], kept, a.profileName()))
 		}
 	}
 }
@@ -107,15 +80,21 @@ func (a *app) missingKey() (err error) {
 	return errors.Join(err, a.missing(a.privateKey()))
 }
 
-// tidbCredential returns the API key of the environment, or of a person.
-func (a *app) tidbCredential(ctx context.Context) (*tidbcloud.Credential, error) {
-	private, err := a.secret(ctx, a.privateKey())
-	if err != nil {
-		return nil, err
+// cloudConfig reads the credentials and URLs from the environment variables, as applications do. In
+// addition, the private key can come from stdin or a prompt.
+func (a *app) cloudConfig(ctx context.Context) (*endpointenv.Config, error) {
+	typed := map[string]string{}
+	if source := a.privateKey(); source.file == "-" || source.file == "" && a.getenv(envPrivateKey) == "" {
+		key, err := a.secret(ctx, source)
+		if err != nil {
+			return nil, err
+		}
+		typed[envPrivateKey], typed[envPrivateKeyFile] = key, ""
 	}
-	credential, err := tidbcloud.NewCredential(a.getenv(envPublicKey), private)
-	if err != nil {
-		return nil, &usageError{err}
-	}
-	return credential, nil
+	return endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: a.observed(azcore.ClientOptions{}), Getenv: func(name string) string {
+		if value, ok := typed[name]; ok {
+			return value
+		}
+		return a.getenv(name)
+	}})
 }

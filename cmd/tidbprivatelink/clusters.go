@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,22 +28,34 @@ type clusterView struct {
 
 func (a *app) clusters() *cobra.Command {
 	var project string
+	var allProjects bool
 	return a.command(verb{
 		use: "clusters", short: "List TiDB Cloud Dedicated clusters", args: endpoints(0, 0),
 		long: `List the TiDB Cloud Dedicated clusters in a project.
 
-You can pass a cluster's ID or name to the --cluster flag of other commands. Names work only for
-clusters in the default project.`,
+You can pass a cluster's ID or name to the --cluster flag of other commands. A name is looked up
+in the default project first, and then in the other projects that your API key can see.`,
 		examples: []string{
 			"# List the clusters in your default project", "clusters",
 			"# Try it on the simulator, without an account", "clusters --simulator",
 		},
 		flags: func(flags *pflag.FlagSet) {
 			pastedVar(flags, &project, "project", "`ID` of the TiDB Cloud project (default: your default project)")
+			flags.BoolVarP(&allProjects, "all-projects", "A", false, "List the clusters of every project that your API key can see")
+		},
+		check: func() error {
+			if allProjects && project != "" {
+				return errors.New("--all-projects and --project cannot be used together")
+			}
+			return nil
 		},
 		named: func(defaults, []string) error { return nil },
 		run: func(ctx context.Context, s *session, _ []string) (*document, error) {
-			all, err := s.clusters(ctx, project)
+			list := func(ctx context.Context) ([]tidbcloud.Cluster, error) { return s.clusters(ctx, project) }
+			if allProjects {
+				list = s.allClusters
+			}
+			all, err := list(ctx)
 			if err != nil {
 				return nil, err
 			}
@@ -60,8 +74,7 @@ clusters in the default project.`,
 
 // clusters returns the clusters of a project, or of the default one if it is "".
 func (s *session) clusters(ctx context.Context, project string) (all []tidbcloud.Cluster, err error) {
-	const most = 100 // page size
-	for pager := s.tidb.NewListClustersPager(&tidbcloud.ListClustersOptions{ProjectID: project, PageSize: most}); pager.More(); {
+	for pager := s.tidb.NewListClustersPager(&tidbcloud.ListClustersOptions{ProjectID: project, PageSize: pageSize}); pager.More(); {
 		page, err := pager.NextPage(ctx)
 		if err != nil {
 			return all, err
@@ -74,20 +87,32 @@ func (s *session) clusters(ctx context.Context, project string) (all []tidbcloud
 // isClusterID reports whether text is a cluster ID rather than a name. IDs are numeric.
 func isClusterID(text string) bool { return strings.Trim(text, "0123456789") == "" }
 
-// clusterID resolves a cluster name or ID to an ID.
+// clusterID resolves a cluster name or ID to an ID. A name in the default project takes precedence,
+// so that a new cluster in another project does not change what a script selects.
 func (s *session) clusterID(ctx context.Context, text string) (string, error) {
 	if isClusterID(text) {
 		return text, nil
 	}
-	if s.named == nil {
-		all, err := s.clusters(ctx, "")
-		if err != nil {
+	if s.inDefaultProject == nil {
+		clusters, err := s.clusters(ctx, "")
+		if err != nil && !errors.Is(err, tidbcloud.ErrPermission) { // an API key can be limited to other projects
 			return "", err
 		}
-		s.named = all
+		s.inDefaultProject = append([]tidbcloud.Cluster{}, clusters...)
 	}
+	if id, err := clusterNamed(s.inDefaultProject, text); err == nil {
+		return id, nil
+	}
+	all, err := s.allClusters(ctx)
+	if err != nil {
+		return "", err
+	}
+	return clusterNamed(all, text)
+}
+
+func clusterNamed(all []tidbcloud.Cluster, text string) (string, error) {
 	var ids, names []string
-	for _, c := range s.named {
+	for _, c := range all {
 		if strings.EqualFold(c.DisplayName, text) {
 			ids = append(ids, c.ClusterID)
 		}
@@ -95,7 +120,7 @@ func (s *session) clusterID(ctx context.Context, text string) (string, error) {
 	}
 	switch len(ids) {
 	case 0:
-		return "", misused("cluster %q not found in the default project (available clusters: %s); for a cluster in another project, use its ID", text, listOrNone(names))
+		return "", misused("cluster %q not found (available clusters: %s)", text, listOrNone(names))
 	case 1:
 		return ids[0], nil
 	}
@@ -116,11 +141,33 @@ func (s *session) identify(ctx context.Context, n *names) (err error) {
 	return err
 }
 
-// heading returns the line that identifies the cluster above a table.
-func (s *session) heading(ctx context.Context, id string) string {
-	cluster, err := s.tidb.GetCluster(ctx, id, nil)
-	if err != nil || cluster.DisplayName == "" {
-		return "Cluster " + id
+// cluster returns a cluster as the command first read it, or the zero value if it cannot be read.
+// Use it only for names and warnings.
+func (s *session) cluster(ctx context.Context, id string) tidbcloud.Cluster {
+	for _, c := range slices.Concat(s.described, s.inDefaultProject, s.named) {
+		if c.ClusterID == id {
+			return c
+		}
 	}
-	return fmt.Sprintf("Cluster %s (%s)", cluster.DisplayName, id)
+	cluster, _ := s.tidb.GetCluster(ctx, id, nil)
+	cluster.ClusterID = id
+	s.described = append(s.described, cluster)
+	return cluster
+}
+
+// clusterName returns the name of a cluster, or "" if it cannot be read.
+func (s *session) clusterName(ctx context.Context, id string) string {
+	return s.cluster(ctx, id).DisplayName
+}
+
+// clusterLabel identifies a cluster in a heading or message.
+func (s *session) clusterLabel(ctx context.Context, id string) string {
+	return labelOf(s.clusterName(ctx, id), id)
+}
+
+func labelOf(name, id string) string {
+	if name == "" {
+		return id
+	}
+	return fmt.Sprintf("%s (%s)", name, id)
 }

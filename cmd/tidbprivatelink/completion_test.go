@@ -14,7 +14,8 @@ func TestCompletion(t *testing.T) {
 		"__complete connect --output ":               "yaml",
 		"__complete connection-string x --format my": "mysql-cli",
 		"__complete --simulator status con":          "connected\tActive",
-		"__complete --simulator plan x --cluster ":   "\tcluster-1",
+		"__complete --simulator plan x --cluster ":   "cluster-1\t1077",
+		"__complete --simulator plan x --cluster 10": "000\tcluster-1",
 		"__complete --simulator connect x --subnet ": "/virtualNetworks/vnet/subnets/default",
 		"__complete status ":                         ":4\n", // nothing, and no files
 	} {

@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // config returns the commands that manage profiles. They send no requests.
@@ -23,7 +26,7 @@ TIDBPRIVATELINK_PROFILE. When you select a profile, a warning is printed if an e
 overrides one of its settings.
 
 Profiles are stored in "tidbprivatelink/profiles.yaml" in your user configuration directory, which
-is "~/.config" on Linux.`,
+is "~/.config" on Linux. You can edit the file, and comments in it are preserved.`,
 	}
 	group.AddCommand(
 		a.local(&cobra.Command{
@@ -33,25 +36,32 @@ is "~/.config" on Linux.`,
 			if err := checkSetting(args[0]); err != nil {
 				return err
 			}
-			return changeProfile(a.profiles, a.profileName(), func(profile map[string]string) { profile[args[0]] = args[1] })
+			if blank(args[1]) {
+				return misused("the value of %s is empty; to remove the setting, run '%s config unset %[1]s'", args[0], name)
+			}
+			return changeSetting(a.profiles, a.profileName(), args[0], args[1])
 		}),
 		a.local(&cobra.Command{
 			Use: "unset SETTING", Short: "Remove a default value", Args: cobra.ExactArgs(1), ValidArgs: settings(),
 			Long: "Remove a default value from the profile.", Example: exampleText([]string{"config unset subnet"}),
 		}, func(args []string) error {
-			if err := checkSetting(args[0]); err != nil {
+			all, err := readProfiles(a.profiles)
+			if err != nil {
 				return err
 			}
-			return changeProfile(a.profiles, a.profileName(), func(profile map[string]string) { delete(profile, args[0]) })
+			if _, saved := all[a.profileName()][args[0]]; !saved { // a misspelled setting can be removed too
+				return checkSetting(args[0])
+			}
+			return changeSetting(a.profiles, a.profileName(), args[0], "")
 		}),
 		a.local(&cobra.Command{
-			Use: "list", Aliases: []string{"view", "show"}, Short: "List the default values", Args: cobra.NoArgs,
+			Use: "list", Aliases: []string{"view", "show"}, Short: "List the default values", Args: endpoints(0, 0),
 			Long: "List the default values that are saved in the profile.", Example: exampleText([]string{"config list"}),
 		}, func([]string) error {
 			_, err := a.chosen()
 			return err
 		}),
-		a.getSetting(),
+		a.getSetting(), a.listProfiles(),
 	)
 	return group
 }
@@ -73,9 +83,46 @@ func (a *app) getSetting() *cobra.Command {
 			}
 			value, ok := profile[args[0]]
 			if !ok {
-				return fmt.Errorf("%s is not set in profile %q", args[0], a.profileName())
+				return failure.Mark(endpoint.CodeNotFound, fmt.Errorf("%s is not set in profile %q", args[0], a.profileName()))
 			}
 			return a.print(&document{data: map[string]string{args[0]: value}, table: func(w io.Writer) { _, _ = fmt.Fprintln(w, value) }, cells: [][]string{{value}}, names: []string{value}, whole: true})
+		},
+	}
+}
+
+// profilesView is the JSON and YAML output of "config profiles".
+type profilesView struct {
+	Profiles []profileView `json:"profiles"`
+}
+
+type profileView struct {
+	Name     string            `json:"name"`
+	Selected bool              `json:"selected"`
+	Settings map[string]string `json:"settings"`
+}
+
+func (a *app) listProfiles() *cobra.Command {
+	return &cobra.Command{
+		Use: "profiles", Short: "List the profiles", Args: endpoints(0, 0),
+		Long: "List the saved profiles, and show which one is selected.", Example: exampleText([]string{"config profiles"}),
+		RunE: func(*cobra.Command, []string) error {
+			a.reached = true
+			all, err := readProfiles(a.profiles)
+			if err != nil {
+				return err
+			}
+			d, view := &document{names: slices.Sorted(maps.Keys(all))}, profilesView{Profiles: []profileView{}}
+			rows := [][]string{{"PROFILE", "SELECTED", "CLUSTER", "SUBNET"}}
+			for _, profile := range d.names {
+				selected := "no"
+				if profile == a.profileName() {
+					selected = "yes"
+				}
+				view.Profiles = append(view.Profiles, profileView{profile, profile == a.profileName(), all[profile]})
+				rows = append(rows, []string{profile, selected, all[profile]["cluster"], all[profile]["subnet"]})
+			}
+			d.data = view
+			return a.print(d.tabulate(rows))
 		},
 	}
 }

@@ -23,7 +23,8 @@ be in the same region as the cluster.
 
 The command is idempotent. Run it again to resume after an interruption, or run it on an existing
 private endpoint to register that endpoint with TiDB Cloud. It fails if the existing endpoint has a
-different subnet, IP address or network interface name than you specify.`,
+different subnet, IP address or network interface name than you specify. If its tags differ, the
+command prints a warning, or applies them if you pass --update-tags.`,
 		also: []string{"create", "add", "new", "apply"},
 		examples: []string{
 			"# Connect a subnet to the cluster named prod", `connect orders --cluster prod --subnet "$SUBNET_ID"`,
@@ -44,13 +45,16 @@ different subnet, IP address or network interface name than you specify.`,
 				return nil, err
 			}
 			if dryRun {
-				return planDocument(s.client.Plan(ctx, spec, nil))
+				return s.planConnect(ctx, spec)
 			}
 			ep, err := s.client.Connect(ctx, spec, nil)
 			if err != nil {
 				return nil, err
 			}
-			d := endpointDocument(spec.NodeGroup, ep.Snapshot())
+			d := endpointDocument(targetOf(spec.NodeGroup, ep.Snapshot()), ep.Snapshot())
+			if s.progress.otherTags != "" {
+				d.warnings = []string{s.progress.otherTags + "; to apply the tags, add --update-tags"}
+			}
 			d.next = a.opening(ctx, ep)
 			return d, nil
 		},

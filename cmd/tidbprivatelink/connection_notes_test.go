@@ -17,7 +17,7 @@ func TestConnectionNotes(t *testing.T) {
 		if r.code != exitDone || !strings.Contains(r.out+r.log, "/certs/tidb.pem") {
 			t.Errorf("%s: %+v, want the CA's file", format, r)
 		}
-		if quiet := invoke(t, nil, "", "connection-string", "connected", "--simulator", "--format", format, "-q"); quiet.log != "" {
+		if quiet := invoke(t, nil, "", "connection-string", "connected", "--simulator", "--format", format, "-q"); strings.Count(quiet.log, "\n") != 1 { // the note about the simulator
 			t.Errorf("%s -q: %s", format, quiet.log)
 		}
 	}

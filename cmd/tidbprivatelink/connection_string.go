@@ -91,7 +91,7 @@ because command-line arguments are visible in the process list.`,
 		listed:  f.endpointNames,
 		named:   f.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
-			ep, _, err := f.existing(ctx, s, args[0])
+			ep, service, err := f.existing(ctx, s, args[0])
 			if err != nil {
 				return nil, err
 			}
@@ -103,6 +103,9 @@ because command-line arguments are visible in the process list.`,
 			text, err := ep.ConnectionString(format, options)
 			if err != nil {
 				return nil, err
+			}
+			if reason := reasonAt(service, ep.Snapshot()); reason != "" {
+				a.warn("connections through this endpoint will fail: " + reason)
 			}
 			if !a.quiet {
 				s.progress.stop()

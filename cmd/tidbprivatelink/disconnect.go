@@ -10,12 +10,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // disconnectView is the end of an endpoint as programs get it.
 type disconnectView struct {
 	ID           string `json:"id"`
 	Disconnected bool   `json:"disconnected"`
+	Deleted      bool   `json:"deleted"` // by this run
 }
 
 func (a *app) disconnect() *cobra.Command {
@@ -30,6 +32,9 @@ database connections that use the endpoint.
 The command deletes the Azure private endpoint first, then the registration, and waits until both
 are gone. If Azure denies the deletion, nothing is deleted. The command is idempotent, so you can
 run it again after an interruption.
+
+If the default resource group has no endpoint with the given name, but the cluster has one in
+another group, the command fails and prints that endpoint's resource ID.
 
 You are prompted for confirmation. In scripts, pass --yes.
 
@@ -57,40 +62,66 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 		listed:  n.endpointNames,
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
-			spec, err := n.find(ctx, s, w, args[0])
+			found, err := n.findDeletion(ctx, s, w, args[0])
 			if err != nil {
 				return nil, err
 			}
-			if dryRun {
-				return planDocument(s.client.PlanDisconnect(ctx, spec, nil))
+			d, err := a.carryOutDeletion(ctx, s, found, args[0], dryRun, yes)
+			if d != nil {
+				d.warnings = found.warnings
 			}
-			if !yes {
-				if err := a.confirm(ctx, s, spec); err != nil {
-					return nil, err
-				}
-			}
-			if err := s.client.Disconnect(ctx, spec, nil); err != nil {
-				return nil, err
-			}
-			id := spec.EndpointID.String()
-			word, cell := "disconnected", "disconnected"
-			if !s.progress.deleted {
-				word, cell = "nothing to delete for", "there was nothing to delete of" // scripts may match the TSV value
-			}
-			return &document{data: disconnectView{id, true}, table: func(w io.Writer) { fmt.Fprintln(w, word, id) }, cells: [][]string{{cell, id}}, names: []string{id}}, nil
+			return d, err
 		},
 	})
 }
 
+// carryOutDeletion deletes, or with dryRun plans to delete, what the argument text refers to.
+func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, text string, dryRun, yes bool) (*document, error) {
+	spec := found.spec
+	if spec.EndpointID.Name == "" {
+		d := disconnectDocument(disconnectView{Disconnected: true}, text)
+		if d.names = nil; dryRun {
+			d.data, d.cells = viewPlan(endpoint.Plan{Service: endpoint.ServiceSnapshot{NodeGroup: spec.NodeGroup}}), nil
+		}
+		return d, nil
+	}
+	if dryRun || !yes {
+		plan, err := s.client.PlanDisconnect(ctx, spec, nil)
+		if err != nil {
+			return nil, err
+		}
+		target := s.target(ctx, spec, plan)
+		if dryRun {
+			return planDocument(plan, target)
+		}
+		if err := a.confirm(ctx, s, plan, target); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.client.Disconnect(ctx, spec, nil); err != nil {
+		return nil, err
+	}
+	id, deleted := spec.EndpointID.String(), s.progress.deleted
+	return disconnectDocument(disconnectView{id, deleted || len(found.namesakes) == 0, deleted}, id), nil
+}
+
+func disconnectDocument(view disconnectView, subject string) *document {
+	word, cell := "disconnected", "disconnected"
+	if !view.Deleted {
+		word, cell = "nothing to delete for", "there was nothing to delete of" // scripts may match the TSV value
+	}
+	return &document{data: view, table: func(w io.Writer) { fmt.Fprintln(w, word, failure.Plain(subject)) }, cells: [][]string{{cell, subject}}, names: []string{view.ID}}
+}
+
 // confirm shows a person what would be done, and returns errPending unless the
 // answer is yes.
-func (a *app) confirm(ctx context.Context, s *session, spec endpoint.Spec) error {
-	plan, err := s.client.PlanDisconnect(ctx, spec, nil)
-	if err != nil {
-		return err
-	}
+func (a *app) confirm(ctx context.Context, s *session, plan endpoint.Plan, target targetView) error {
 	s.progress.stop()
-	answer, err := a.ask(ctx, fmt.Sprintf("%vThe endpoint's current state is %s. Delete it? [y/N] ", plan, stateOf(plan.Endpoint)))
+	text := planText(plan, target)
+	if a.width > 0 && !a.wide {
+		text = brief(text, a.width)
+	}
+	answer, err := a.ask(ctx, fmt.Sprintf("%s\nThe endpoint's current state is %s. Delete it? [y/N] ", text, stateAt(plan.Service, plan.Endpoint)))
 	if err != nil {
 		return err
 	}

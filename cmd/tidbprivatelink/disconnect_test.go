@@ -104,3 +104,48 @@ func TestEndpointInOtherSubnetIsKept(t *testing.T) {
 		}
 	})
 }
+
+func TestDisconnectInTheWrongResourceGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		f.sim.AddResourceGroup("apps", "eastus2")
+		id := f.connect(names{resourceGroup: "apps"}, "orders")
+		for _, mode := range []string{"--dry-run", "--yes"} {
+			if r := f.run("disconnect orders " + mode); r.code != exitFailed || r.out != "" || !strings.Contains(r.log, id) {
+				t.Errorf("%s in the default group: %+v", mode, r)
+			}
+		}
+		r := f.run("disconnect orders --resource-group network --yes -q -o json")
+		if view := decoded[disconnectView](t, r); r.code != exitDone || view.Disconnected || view.Deleted || !strings.Contains(r.log, id) {
+			t.Errorf("in an explicit group: %+v", r)
+		}
+		for _, deleted := range []bool{true, false} {
+			r := f.run("disconnect orders --resource-group apps --yes -o json")
+			if view := decoded[disconnectView](t, r); r.code != exitDone || view != (disconnectView{id, true, deleted}) {
+				t.Errorf("in its own group: got %+v, want deleted: %t", r, deleted)
+			}
+		}
+	})
+}
+
+func TestDisconnectByNameCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	for _, knowsSubscription := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFixture(t)
+			if f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""; !knowsSubscription {
+				f.s.defaults.subscription = ""
+			}
+			for _, deleted := range []bool{true, false} {
+				found, err := names{}.findDeletion(t.Context(), f.s, wish{}, connectedName)
+				f.check(err)
+				d, err := (&app{}).carryOutDeletion(t.Context(), f.s, found, connectedName, false, true)
+				f.check(err)
+				if view := d.data.(disconnectView); view.Deleted != deleted || !view.Disconnected || (len(found.warnings) > 0) != (!deleted && !knowsSubscription) {
+					t.Errorf("got %+v and warnings %q, want deleted: %t", view, found.warnings, deleted)
+				}
+			}
+		})
+	}
+}

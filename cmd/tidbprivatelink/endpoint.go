@@ -14,7 +14,7 @@ type endpointView struct {
 	ID                string `json:"id"`
 	Cluster           string `json:"cluster"`
 	NodeGroup         string `json:"nodeGroup"`
-	State             string `json:"state"` // whether the connection works, see stateOf
+	State             string `json:"state"` // whether the connection works, see stateAt
 	Status            string `json:"status"`
 	Message           string `json:"message"`
 	ConnectionStatus  string `json:"connectionStatus"`
@@ -26,35 +26,44 @@ type endpointView struct {
 	SubnetID          string `json:"subnetId"`
 	NetworkInterface  string `json:"networkInterfaceId"`
 	ServiceID         string `json:"serviceId"`
+	Reason            string `json:"reason"` // why the state is not Active
 }
 
 // viewEndpoint takes the node group from what TiDB Cloud lists, else the one given.
 func viewEndpoint(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpointView {
-	c := e.Connection
+	return viewEndpointAt(targetOf(group, e), e)
+}
+
+// viewEndpointAt returns the view of an endpoint with its state at a service.
+func viewEndpointAt(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) endpointView {
+	c, group := e.Connection, service.NodeGroup
 	return endpointView{
-		ID: e.ID.String(), Cluster: cmp.Or(c.NodeGroup.Cluster, group.Cluster), NodeGroup: cmp.Or(c.NodeGroup.ID, group.ID), State: stateOf(e), Status: string(c.Status), Message: c.Message,
+		ID: e.ID.String(), Cluster: cmp.Or(c.NodeGroup.Cluster, group.Cluster), NodeGroup: cmp.Or(c.NodeGroup.ID, group.ID), State: stateAt(service, e), Status: string(c.Status), Message: c.Message,
 		ConnectionStatus: string(e.ConnectionStatus), ProvisioningState: string(e.ProvisioningState), Region: e.Region,
 		PrivateIPAddress: e.PrivateIPAddress, Host: c.Host, Port: c.Port,
-		SubnetID: e.SubnetID.String(), NetworkInterface: e.NetworkInterfaceID, ServiceID: e.ServiceID,
+		SubnetID: e.SubnetID.String(), NetworkInterface: e.NetworkInterfaceID, ServiceID: e.ServiceID, Reason: reasonAt(service, e),
 	}
 }
 
-func endpointDocument(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) *document {
+func endpointDocument(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) *document {
+	view := viewEndpointAt(service, e)
 	rows := [][]string{
 		{"endpoint", e.ID.String()},
-		{"status", stateOf(e)},
+		{"status", view.State},
 		{"in Azure", cmp.Or(string(e.ProvisioningState), "not there")},
 		{"connection", string(e.ConnectionStatus)},
 		{"address", e.PrivateIPAddress},
 		{"host", hostAndPort(e.Connection)},
 	}
-	if status := e.Connection.Status; status == endpoint.StatusActive && stateOf(e) != status.String() {
+	if status := e.Connection.Status; status == endpoint.StatusActive && view.State != status.String() {
 		rows = append(rows, []string{"TiDB Cloud", "shows it as " + status.String()})
 	}
 	if e.Connection.Message != "" {
 		rows = append(rows, []string{"message", e.Connection.Message})
 	}
-	view := viewEndpoint(group, e)
+	if view.Reason != "" {
+		rows = append(rows, []string{"reason", view.Reason})
+	}
 	d := &document{data: view, names: []string{view.ID}, cluster: view.Cluster}
 	return d.list(rows...)
 }

@@ -33,7 +33,7 @@ func exits() []exit {
 		{exitUsage, "An argument, setting or file is invalid. Nothing was changed."},
 		{exitPending, "A check failed, the audit has findings, a plan has pending steps, or you declined a deletion."},
 		{exitTimedOut, "The command timed out. Run it again to resume."},
-		{exitInterrupted, "The command was interrupted by SIGINT or SIGTERM. Run it again to resume."},
+		{exitInterrupted, "The command was interrupted by a signal. Run it again to resume."},
 	}
 }
 
@@ -43,6 +43,9 @@ var (
 	// errTimedOut and errInterrupted are the causes with which a context ends.
 	errTimedOut    = errors.New("timed out")
 	errInterrupted = errors.New("interrupted")
+	// errOutputClosed means that the reader of stdout has all that it wants, as head does. It does
+	// not change the exit code.
+	errOutputClosed = errors.New("stdout is closed")
 )
 
 // usageError is an error of whoever typed the command.

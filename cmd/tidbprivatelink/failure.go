@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,19 +22,23 @@ func (a *app) tell(c *cobra.Command, err error, code int) {
 	if err == nil || code == exitPending {
 		return // the output says it all
 	}
-	label := "Error:"
-	if a.live && a.getenv(envNoColor) == "" {
-		label = "\x1b[31m" + label + "\x1b[0m"
-	}
 	words := wordsOf(c)
 	if code == exitTimedOut || code == exitInterrupted {
 		delete(words, endpoint.TermAgain) // how to go on is told below
 	}
-	for _, one := range leaves(err) {
+	if a.watching && code == exitInterrupted {
+		return // the usual end of a watch
+	}
+	if a.output == formatJSON {
+		a.tellJSON(words, err, code)
+		return
+	}
+	label := "Error:"
+	if a.live && a.getenv(envNoColor) == "" {
+		label = "\x1b[31m" + label + "\x1b[0m"
+	}
+	for _, one := range reported(words, err, code) {
 		p := words.problem(one)
-		if code == exitInterrupted && errors.Is(one, context.Canceled) && p.remedy == "" {
-			continue // the person knows
-		}
 		fmt.Fprintf(a.log, "%s %s\n", label, plainLines(p.text))
 		if p.remedy != "" {
 			fmt.Fprintf(a.log, "  Remedy: %s\n", plainLines(p.remedy))
@@ -47,6 +52,13 @@ func (a *app) tell(c *cobra.Command, err error, code int) {
 	}
 }
 
+// reported returns the problems in err, without those that only repeat why the command stopped.
+func reported(w words, err error, code int) []error {
+	return slices.DeleteFunc(leaves(err), func(one error) bool {
+		return code == exitInterrupted && errors.Is(one, context.Canceled) && w.problem(one).remedy == "" || code == exitTimedOut && one == context.DeadlineExceeded
+	})
+}
+
 // plainLines does for each line of a text what failure.Plain does for one.
 func plainLines(text string) string {
 	lines := strings.Split(text, "\n")
@@ -58,15 +70,23 @@ func plainLines(text string) string {
 
 // tellHowToGoOn repeats the command line: what was begun is found again.
 func (a *app) tellHowToGoOn(code int) {
-	why := "Interrupted"
+	why, remedy := a.howToResume(code)
+	fmt.Fprintln(a.log, strings.TrimSpace(why+" "+remedy))
+}
+
+// howToResume explains why a command stopped early, and how to resume it.
+func (a *app) howToResume(code int) (why, remedy string) {
+	why = "Interrupted."
 	if code == exitTimedOut {
-		why = fmt.Sprintf("Timed out after %s", a.timeout)
+		why = fmt.Sprintf("Timed out after %s.", a.timeout)
 	}
-	if a.simulator.on && a.simulator.file == "" {
-		fmt.Fprintf(a.log, "%s. The simulator state was discarded. To keep it between commands, use --simulator=FILE.\n", why)
-		return
+	switch {
+	case a.watching:
+		return why, ""
+	case a.simulator.on && a.simulator.file == "":
+		return why + " The simulator state was discarded.", "To keep it between commands, use --simulator=FILE."
 	}
-	fmt.Fprintf(a.log, "%s. Changes made so far were not rolled back. To resume, run the same command:\n  %s\n", why, commandLine(a.args))
+	return why + " Changes made so far were not rolled back.", "To resume, run the same command:\n  " + commandLine(a.args)
 }
 
 // commandLine returns a line for a shell that runs the command with the arguments.
@@ -120,7 +140,7 @@ func (w words) problem(err error) problem {
 		text = strings.Replace(text, fault.Error(), fault.Problem(), 1)
 		remedy = failure.Plain(fault.RemedyIn(w))
 	}
-	return problem{rules.ReplaceAllString(text, " "), remedy}
+	return problem{withoutGoNames(rules.ReplaceAllString(text, " ")), remedy}
 }
 
 // listed returns the errors that err lists, without those that only say why a context
@@ -138,9 +158,12 @@ func listed(err error) (several []error) {
 		}
 		for _, one := range list.Unwrap() {
 			var fault *endpoint.Error
-			if one != errTimedOut && one != errInterrupted && (!inside || errors.As(one, &fault)) {
+			if _, isCode := one.(endpoint.Code); !isCode && one != errTimedOut && one != errInterrupted && (!inside || errors.As(one, &fault)) {
 				several = append(several, one)
 			}
+		}
+		if inside && len(several) == 1 {
+			return nil // the outer error adds its context to the only cause
 		}
 		return several
 	}

@@ -75,18 +75,18 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	return n.newSpec(s.defaults, w, spec.EndpointID.String())
 }
 
-// existing returns an existing endpoint and the node group in which it was looked up.
-func (n names) existing(ctx context.Context, s *session, text string) (*endpoint.Endpoint, endpoint.NodeGroupID, error) {
+// existing returns an existing endpoint and the service at which it was looked up.
+func (n names) existing(ctx context.Context, s *session, text string) (*endpoint.Endpoint, endpoint.ServiceSnapshot, error) {
 	spec, err := n.find(ctx, s, wish{}, text)
 	if err != nil {
-		return nil, spec.NodeGroup, err
+		return nil, endpoint.ServiceSnapshot{}, err
 	}
 	service, err := s.client.Service(ctx, spec.NodeGroup, nil)
 	if err != nil {
-		return nil, spec.NodeGroup, err
+		return nil, endpoint.ServiceSnapshot{}, err
 	}
 	ep, err := service.Endpoint(ctx, spec.EndpointID.String(), nil)
-	return ep, service.Snapshot().NodeGroup, err
+	return ep, service.Snapshot(), err
 }
 
 // listedAs returns the ID of the endpoint that TiDB Cloud lists under a name. If there is none, the
@@ -112,7 +112,7 @@ func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text
 	case 1:
 		return privatelink.ParsePrivateEndpointID(found[0])
 	}
-	return id, misused("more than one endpoint is named %q; specify one of these resource IDs: %s", text, strings.Join(found, ", "))
+	return id, ambiguous(text, found)
 }
 
 // unnamedError means that an endpoint's subscription or resource group was not specified. The

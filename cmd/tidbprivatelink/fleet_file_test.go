@@ -93,7 +93,7 @@ func TestFleetFailures(t *testing.T) {
 	if r.code != exitFailed || !strings.Contains(r.out, "Active") || !strings.Contains(r.out, "Not connected") || strings.Count(r.log, "check that the IDs") != 1 || !strings.HasSuffix(r.log, "Error: failed to connect 1 of 2 endpoints\n") {
 		t.Errorf("%d\n%s%s", r.code, r.out, r.log)
 	}
-	if r = invoke(t, nil, file, "fleet", "-f", "-", "--simulator", "--quiet"); r.code != exitFailed || strings.Count(r.log, "check that the IDs") != 1 || !strings.HasPrefix(r.log, "Error: ") {
+	if r = invoke(t, nil, file, "fleet", "-f", "-", "--simulator", "--quiet"); r.code != exitFailed || strings.Count(r.log, "check that the IDs") != 1 || !strings.Contains(r.log, "changed.\nError: ") {
 		t.Errorf("quiet: %d\n%s%s", r.code, r.out, r.log)
 	}
 	r = invoke(t, nil, file, "fleet", "-f", "-", "--simulator", "--dry-run")

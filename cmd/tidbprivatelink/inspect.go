@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 func (a *app) inspect() *cobra.Command {
@@ -70,21 +71,37 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				s.progress.stop()
 				fmt.Fprint(a.log, a.clientNote(ctx))
 			}
-			return s.checked(report, err)
+			return s.checked(ctx, report, err)
 		},
 	})
 }
 
 // checked returns what to print for a report.
-func (s *session) checked(r *endpoint.Report, err error) (*document, error) {
+func (s *session) checked(ctx context.Context, r *endpoint.Report, err error) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
 	report := s.words.report(*r)
 	d, err := reportDocument(&report)
+	view := d.data.(reportView)
+	view.Endpoint.State, view.Endpoint.Reason = s.reportedState(ctx, report)
+	d.data = view
 	d.names, d.cluster = []string{r.ResourceID}, r.Service.NodeGroup.Cluster
 	for _, check := range report.Checks {
 		d.cells = append(d.cells, []string{string(check.Name), string(check.Outcome), check.Found, check.Remedy})
 	}
 	return d, err
+}
+
+// reportedState returns the state of a report's endpoint, and the reason for it. A report shows an
+// endpoint that could not be read like one that does not exist, and Verify does not read the cluster.
+func (s *session) reportedState(ctx context.Context, r endpoint.Report) (state, reason string) {
+	e := surveyed{service: r.Service, endpoint: r.Endpoint}
+	if id, err := privatelink.ParsePrivateEndpointID(r.ResourceID); err == nil && r.Endpoint.ProvisioningState == "" {
+		_, e.err = s.completed(ctx, id, privatelink.PrivateEndpoint{}, false)
+	}
+	if e.service.ClusterState == "" && e.state() == stateActive {
+		e.service.ClusterState = s.cluster(ctx, r.Service.NodeGroup.Cluster).State
+	}
+	return e.state(), e.reason(s.words)
 }

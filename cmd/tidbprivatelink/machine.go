@@ -33,6 +33,8 @@ type machine struct {
 	profiles string
 	// clock is the one of --simulator.
 	clock simulator.Clock
+	// hangup reports that the terminal was closed; nil if that cannot happen.
+	hangup <-chan os.Signal
 }
 
 // simulatedSpeed is how many seconds pass for --simulator in a real one: the six
@@ -42,6 +44,7 @@ const simulatedSpeed = 100
 // thisMachine returns the machine of the process.
 func thisMachine() machine {
 	m := machine{in: os.Stdin, out: os.Stdout, log: os.Stderr, getenv: os.Getenv, version: versionOf, profiles: profileFile(), clock: simulator.Speed(simulatedSpeed)}
+	m.hangup = surviveTerminal()
 	m.live = term.IsTerminal(int(os.Stderr.Fd())) && os.Getenv("TERM") != "dumb"
 	if out := int(os.Stdout.Fd()); term.IsTerminal(out) && os.Getenv("TERM") != "dumb" {
 		m.width, _, _ = term.GetSize(out)

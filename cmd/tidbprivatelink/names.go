@@ -60,7 +60,7 @@ func (n names) group(d defaults) (endpoint.NodeGroupID, error) {
 // endpointID returns the ID of the endpoint that text names.
 func (n names) endpointID(d defaults, subnet privatelink.SubnetID, text string) (privatelink.PrivateEndpointID, error) {
 	if strings.Contains(text, "/") {
-		id, err := privatelink.ParsePrivateEndpointID(text)
+		id, err := privatelink.ParsePrivateEndpointID(typedID(text))
 		return id, usage("ENDPOINT", err)
 	}
 	id := privatelink.PrivateEndpointID{SubscriptionID: n.subscription, ResourceGroupName: n.resourceGroup, Name: failure.Pasted(text)}
@@ -152,12 +152,14 @@ func (n names) spec(d defaults, w wish, text string) (spec endpoint.Spec, err er
 	}
 	spec.PrivateIPAddress, spec.RequestMessage, spec.CustomNetworkInterfaceName = w.ip, w.message, w.nic
 	spec.MaxReplacements, spec.Tags = w.maxReplacements, maps.Clone(w.tags)
+	spec.UpdateTags = w.updateTags
 	return spec, nil
 }
 
 // subnetID returns the ID of a subnet that text names: whole, or as NETWORK/SUBNET in the resource
 // group that is meant.
 func (n names) subnetID(d defaults, text string) (privatelink.SubnetID, error) {
+	text = typedID(text)
 	network, subnet, short := strings.Cut(text, "/")
 	id := privatelink.SubnetID{
 		SubscriptionID: cmp.Or(n.subscription, d.subscription), ResourceGroupName: cmp.Or(n.resourceGroup, d.resourceGroup),
@@ -177,6 +179,7 @@ type wish struct {
 	subnet, ip, message, nic string
 	tags                     map[string]string
 	maxReplacements          int
+	updateTags               bool
 }
 
 // subnetFlag registers the flag that endpoints are created in.
@@ -196,6 +199,7 @@ func (w *wish) allFlags(flags *pflag.FlagSet) {
 	w.flags(flags)
 	flags.StringVar(&w.message, "message", "", "Connection request `message` for TiDB Cloud, up to 140 characters")
 	flags.Var((*tagsValue)(&w.tags), "tag", "Azure tag to set on a new endpoint, as `key=value` (repeatable)")
+	flags.BoolVar(&w.updateTags, "update-tags", false, "Also apply --tag to an existing endpoint, without interrupting it or removing other tags")
 	flags.IntVar(&w.maxReplacements, "max-replacements", 0, "Maximum `number` of times to delete and re-create an unrecoverable endpoint (default 0)")
 }
 

@@ -1,20 +1,22 @@
 package main
 
 import (
-	"cmp"
 	"context"
+	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // offerTime is the timeout for shell completion.
 const offerTime = 5 * time.Second
+
+// offerStateTime limits the time spent on the states that are shown beside endpoint names.
+const offerStateTime = 2 * time.Second
 
 // offer returns a completion function that queries the clouds. It never prompts for a secret, and
 // it returns no suggestions on an error.
@@ -23,7 +25,7 @@ func (a *app) offer(find func(ctx context.Context, s *session) []string) cobra.C
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		a.asks, a.quiet = false, true
+		a.asks, a.quiet, a.debug, a.log = false, true, false, io.Discard
 		ctx, cancel := context.WithTimeout(c.Context(), offerTime)
 		defer cancel()
 		s, err := a.open(ctx, func(defaults) error { return nil })
@@ -40,7 +42,7 @@ func (a *app) offerNames(c *cobra.Command) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		switch f.Name {
 		case "cluster":
-			_ = c.RegisterFlagCompletionFunc(f.Name, a.offerFlag(clusterNames))
+			_ = c.RegisterFlagCompletionFunc(f.Name, a.offerClusters)
 		case "subnet":
 			_ = c.RegisterFlagCompletionFunc(f.Name, a.offerFlag(subnetNames))
 		}
@@ -68,20 +70,34 @@ func (n *names) endpointNames(ctx context.Context, s *session) (all []string) {
 		return nil
 	}
 	listed, _ := connections(ctx, service) // a partial list is still useful
-	states, _ := s.compare(ctx, listed)
-	for i, c := range listed {
-		all = append(all, n.shortest(s.defaults, listed, c.EndpointID)+"\t"+cmp.Or(states[i], c.Status.String()+"?"))
+	ctx, cancel := context.WithTimeout(ctx, offerStateTime)
+	defer cancel()
+	for _, e := range s.survey(ctx, listed, service.Snapshot()) {
+		all = append(all, n.shortest(s.defaults, listed, e.endpoint.Connection.EndpointID)+"\t"+e.state())
 	}
 	return all
 }
 
-// clusterNames returns the clusters in the default project.
-func clusterNames(ctx context.Context, s *session) (all []string) {
-	clusters, _ := s.clusters(ctx, "") // a partial list is still useful
-	for _, c := range clusters {
-		all = append(all, c.ClusterID+"\t"+c.DisplayName)
-	}
-	return all
+// offerClusters completes cluster names, and IDs once a digit has been typed. A name that several
+// clusters share is offered as their IDs.
+func (a *app) offerClusters(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	return a.offerFlag(func(ctx context.Context, s *session) (all []string) {
+		clusters, _ := s.allClusters(ctx) // a partial list is still useful
+		for _, c := range clusters {
+			if id, _ := s.clusterID(ctx, c.DisplayName); id != c.ClusterID || typed != "" && strings.HasPrefix(c.ClusterID, typed) {
+				all = append(all, c.ClusterID+"\t"+c.DisplayName)
+			} else {
+				all = append(all, c.DisplayName+"\t"+c.ClusterID)
+			}
+		}
+		return all
+	})(c, args, typed)
+}
+
+// offerProfiles completes profile names.
+func (a *app) offerProfiles(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	all, _ := readProfiles(a.profiles) // the command itself reports an invalid file
+	return slices.Sorted(maps.Keys(all)), cobra.ShellCompDirectiveNoFileComp
 }
 
 // subnetNames returns the default subnet and the subnets that already have private endpoints.
@@ -89,16 +105,11 @@ func subnetNames(ctx context.Context, s *session) (all []string) {
 	if s.defaults.subnet != "" {
 		all = append(all, s.defaults.subnet)
 	}
-	for pager := s.azure.NewListPrivateEndpointsPager(s.defaults.subscription, &privatelink.ListPrivateEndpointsOptions{}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return all
-		}
-		for _, e := range page.PrivateEndpoints {
-			id := e.SubnetID.String()
-			if !slices.ContainsFunc(all, func(other string) bool { return strings.EqualFold(other, id) }) {
-				all = append(all, id)
-			}
+	endpoints, _ := s.privateEndpoints(ctx, s.defaults.subscription, "") // a partial list is still useful
+	for _, e := range endpoints {
+		id := e.SubnetID.String()
+		if !slices.ContainsFunc(all, func(other string) bool { return strings.EqualFold(other, id) }) {
+			all = append(all, id)
 		}
 	}
 	return all

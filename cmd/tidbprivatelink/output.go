@@ -52,6 +52,9 @@ type document struct {
 	whole bool            // a terminal shows table as it is, for copying
 	next  string          // tells people what to do next, or ""
 
+	warnings []string // printed to stderr in every format
+	fullIDs  bool     // a terminal shows resource IDs in full
+
 	cluster string // ID of the one that a terminal names above all; "" for none
 	heading string // which names it
 }
@@ -59,10 +62,15 @@ type document struct {
 // tabulate makes rows, the first of which is the header, the table of a document.
 func (d *document) tabulate(rows [][]string) *document {
 	d.table, d.cells = func(w io.Writer) { writeTable(w, rows...) }, rows[1:]
+	var ids []string
+	for _, row := range rows {
+		ids = append(ids, resourceIDs.FindAllString(strings.Join(row, " "), -1)...)
+	}
+	names := shortNames(ids)
 	for _, row := range rows {
 		var short []string
 		for _, cell := range row {
-			short = append(short, resourceIDs.ReplaceAllString(cell, "$1"))
+			short = append(short, resourceIDs.ReplaceAllStringFunc(cell, func(id string) string { return names[id] }))
 		}
 		d.rows = append(d.rows, short)
 	}

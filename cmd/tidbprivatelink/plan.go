@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -27,22 +28,39 @@ type actionView struct {
 }
 
 func viewPlan(p endpoint.Plan) planView {
-	view := planView{Actions: []actionView{}, Warnings: p.Warnings, Changes: p.Changes(), Service: viewService(p.Service), Endpoint: viewEndpoint(p.Service.NodeGroup, p.Endpoint)}
+	view := planView{Actions: []actionView{}, Warnings: p.Warnings, Changes: p.Changes(), Service: viewService(p.Service), Endpoint: viewEndpointAt(p.Service, p.Endpoint)}
 	for _, action := range p.Actions {
 		view.Actions = append(view.Actions, actionView{string(action), action.String(), action.Changes()})
 	}
 	return view
 }
 
-// planDocument returns what to print for a plan, with errPending if it is not empty.
-func planDocument(p endpoint.Plan, err error) (*document, error) {
+// detailedPlanView is the plan for a single endpoint.
+type detailedPlanView struct {
+	planView
+	Target targetView `json:"target"`
+}
+
+// planConnect returns what to print for the plan of connect.
+func (s *session) planConnect(ctx context.Context, spec endpoint.Spec) (*document, error) {
+	p, err := s.client.Plan(ctx, spec, nil)
 	if err != nil {
 		return nil, err
 	}
+	target := s.target(ctx, spec, p)
+	d, err := planDocument(p, target)
+	if !maps.Equal(target.Tags, mergedTags(target.Tags, spec.Tags)) {
+		d.next = "To apply the tags to the existing endpoint, add --update-tags.\n"
+	}
+	return d, err
+}
+
+// planDocument returns what to print for a plan, with errPending if it is not empty.
+func planDocument(p endpoint.Plan, target targetView) (_ *document, err error) {
 	if len(p.Actions) > 0 {
 		err = errPending
 	}
-	d := &document{data: viewPlan(p), table: func(w io.Writer) { fmt.Fprint(w, p) }, names: []string{p.Endpoint.ID.String()}, cluster: p.Service.NodeGroup.Cluster}
+	d := &document{data: detailedPlanView{viewPlan(p), target}, table: func(w io.Writer) { fmt.Fprint(w, planText(p, target)) }, names: []string{p.Endpoint.ID.String()}}
 	for _, action := range p.Actions {
 		d.cells = append(d.cells, []string{p.Endpoint.ID.String(), action.String()})
 	}
@@ -54,7 +72,8 @@ func (a *app) plan() *cobra.Command {
 	var w wish
 	return a.command(verb{
 		use: "plan ENDPOINT", short: "Show what connect would do", args: endpoints(1, 1),
-		long: `Show the steps that "connect" would take for an endpoint, without changing anything.
+		long: `Show the steps that "connect" would take for an endpoint, without changing anything. The plan
+includes the endpoint's cluster, resource group, subnet, IP address and tags.
 
 The exit code is 3 if there are steps to take, and 0 if the endpoint is already connected.`,
 		examples: []string{
@@ -74,7 +93,7 @@ The exit code is 3 if there are steps to take, and 0 if the endpoint is already 
 			if err != nil {
 				return nil, err
 			}
-			return planDocument(s.client.Plan(ctx, spec, nil))
+			return s.planConnect(ctx, spec)
 		},
 	})
 }

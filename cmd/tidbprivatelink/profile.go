@@ -1,16 +1,12 @@
 package main
 
 import (
-	"encoding/json"
-	"errors"
-	"io/fs"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // A profile stores default values for flags. Flags and environment variables override it. It never
@@ -36,63 +32,6 @@ func profileFile() string {
 	return filepath.Join(folder, name, "profiles.yaml")
 }
 
-// readProfiles reads the profiles file. A missing file has no profiles.
-func readProfiles(file string) (profiles, error) {
-	text, err := os.ReadFile(file)
-	if file == "" || errors.Is(err, fs.ErrNotExist) {
-		return profiles{}, nil
-	}
-	all := profiles{}
-	if err == nil {
-		err = yaml.Unmarshal(text, &all)
-	}
-	if err != nil {
-		return nil, misused("cannot read profiles from %s: %w; fix or delete the file", file, err)
-	}
-	return all, nil
-}
-
-// changeProfile changes one profile in the file.
-func changeProfile(file, profile string, change func(map[string]string)) error {
-	if file == "" {
-		return misused("cannot find your configuration directory; set the HOME environment variable")
-	}
-	all, err := readProfiles(file)
-	if err != nil {
-		return err
-	}
-	if all[profile] == nil {
-		all[profile] = map[string]string{}
-	}
-	if change(all[profile]); len(all[profile]) == 0 {
-		delete(all, profile)
-	}
-	encoded, err := json.Marshal(all)
-	if err != nil {
-		return err
-	}
-	text, err := yamlOf(encoded)
-	if err != nil {
-		return err
-	}
-	folder := filepath.Dir(file)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return err
-	}
-	beside, err := os.CreateTemp(folder, "profiles") // so that the file is never half written
-	if err != nil {
-		return err
-	}
-	_, err = beside.WriteString(text)
-	if err = errors.Join(err, beside.Close()); err == nil {
-		err = os.Rename(beside.Name(), file)
-	}
-	if err != nil {
-		_ = os.Remove(beside.Name())
-	}
-	return err
-}
-
 // chosen returns the settings of the selected profile.
 func (a *app) chosen() (map[string]string, error) {
 	all, err := readProfiles(a.profiles)
@@ -103,6 +42,13 @@ func (a *app) chosen() (map[string]string, error) {
 	if all[name] == nil && name != usualProfile {
 		return nil, misused("profile %q not found (available profiles: %s); to create it, run '%s'", name, listOrNone(slices.Sorted(maps.Keys(all))), commandLine([]string{"config", "set", "SETTING", "VALUE", "--profile", name}))
 	}
+	a.checkedProfile.Do(func() {
+		for _, key := range slices.Sorted(maps.Keys(all[name])) {
+			if err := checkSetting(key); err != nil {
+				a.warn(fmt.Sprintf("ignoring a setting of profile %q in %s: %v", name, a.profiles, err))
+			}
+		}
+	})
 	return all[name], nil
 }
 
@@ -118,8 +64,14 @@ func (a *app) profileName() string {
 
 // checkSetting returns a usage error for an unknown setting.
 func checkSetting(key string) error {
-	if !slices.Contains(settings(), key) {
-		return misused("unknown setting %q; valid settings: %s", key, strings.Join(settings(), ", "))
+	if slices.Contains(settings(), key) {
+		return nil
 	}
-	return nil
+	letters := strings.NewReplacer("-", "", "_", "", " ", "")
+	for _, setting := range settings() {
+		if strings.EqualFold(letters.Replace(key), letters.Replace(setting)) {
+			return misused("unknown setting %q; did you mean %q?", key, setting)
+		}
+	}
+	return misused("unknown setting %q; valid settings: %s", key, strings.Join(settings(), ", "))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // progress writes what happens, each event on a line of its own with the time that
@@ -22,7 +23,9 @@ type progress struct {
 	fleet *tally // nil for single endpoints
 	// deleted: something was deleted. For when no event can follow any more.
 	deleted bool
-	start   time.Time
+	// otherTags describes how the tags in Azure differ from the spec, if they were left alone.
+	otherTags string
+	start     time.Time
 
 	mu     sync.Mutex
 	last   string // what is waited for
@@ -45,6 +48,10 @@ func (p *progress) event(e endpoint.Event) {
 	if p.fleet != nil {
 		return
 	}
+	if e.Step == endpoint.StepTags && e.Message != "" && !p.named {
+		p.otherTags = e.Message // connect prints it as a warning
+		return
+	}
 	state := e.State
 	if e.Attempt > 1 {
 		state += fmt.Sprintf(", attempt %d", e.Attempt)
@@ -52,10 +59,39 @@ func (p *progress) event(e endpoint.Event) {
 	if e.Message != "" {
 		state += " (" + e.Message + ")"
 	}
+	if wait := expectedWait(e); wait != "" {
+		state += " (" + wait + ")"
+	}
 	if p.named {
 		state = lastSegment(e.Resource) + ": " + state
 	}
 	p.say(string(e.Step), state)
+}
+
+// expectedWait says how long the wait that begins with an event usually takes, or returns "". The
+// times of TiDB Cloud are documented, and those of Azure are recorded.
+func expectedWait(e endpoint.Event) string {
+	switch {
+	case e.Step == endpoint.StepConfirm:
+		return "takes up to 2 minutes"
+	case e.Message != "":
+		return "" // the wait is not a usual one
+	case e.Step == endpoint.StepService && e.State == endpoint.ServiceStatusCreating.String():
+		return "usually takes 3 to 5 minutes"
+	case e.Step == endpoint.StepActive && e.State == endpoint.StatusPending.String():
+		return "usually takes about 5 minutes"
+	case e.Step == endpoint.StepCreate && e.State == string(privatelink.ProvisioningStateUpdating), e.Step == endpoint.StepDelete && e.State == "deleting":
+		return "usually takes less than a minute"
+	}
+	return ""
+}
+
+// above writes text above the spinner, even with --quiet.
+func (p *progress) above(text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.erase()
+	fmt.Fprint(p.out, text)
 }
 
 // say writes one line, and keeps the spinner below it.
@@ -67,7 +103,7 @@ func (p *progress) say(step, text string) {
 	}
 	p.erase()
 	line := fmt.Sprintf("%7s  %s", p.elapsed(), p.dim(fmt.Sprintf("%-8s", step)))
-	fmt.Fprintf(p.out, "%s %s\n", line, failure.Plain(text))
+	fmt.Fprintf(p.out, "%s %s\n", line, failure.Plain(withoutGoNames(text)))
 	if p.live {
 		p.last = step
 		p.spin()

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,7 +40,9 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 		Example:      exampleText([]string{`connect orders --cluster prod --subnet "$SUBNET_ID"`, "connect orders --simulator"}),
 		Version:      version.Command(),
 		SilenceUsage: true, SilenceErrors: true,
+		PersistentPreRunE: a.check,
 	}
+	root.SetFlagErrorFunc(explainFlagError)
 	root.SetArgs(a.args)
 	root.SetIn(a.in)
 	root.SetOut(a.out) // before completion is added, which keeps it
@@ -51,11 +54,13 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 	flags.StringVar(&a.profile, "profile", "", "Use the defaults saved in this `profile` (default $"+envProfile+")")
 	flags.DurationVar(&a.timeout, "timeout", defaultTimeout, "Stop after this `duration`, such as 90s or 10m, or 0 for no timeout")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "Do not print progress or hints")
+	flags.BoolVar(&a.debug, "debug", false, "Log each HTTP request to stderr, without credentials or bodies")
 	flags.Var(&a.simulator, "simulator", "Use the built-in simulator instead of the real clouds, optionally with a state `file`")
 	flags.Lookup("simulator").NoOptDefVal = newWorld
 	flags.BoolP("help", "h", false, "Show help for the command")
 	root.Flags().BoolP("version", "v", false, "Print the version")
 	complete(root, "output", formats())
+	_ = root.RegisterFlagCompletionFunc("profile", a.offerProfiles) // the flag exists
 	root.AddCommand(
 		a.service(), a.plan(), a.connect(), a.verify(), a.status(), a.inspect(),
 		a.connectionString(), a.disconnect(), a.audit(), a.fleet(), a.clusters(), a.config(), a.version(),
@@ -98,7 +103,7 @@ func (a *app) amendBuiltIn(root *cobra.Command) {
 			c.Long, c.Example = "Show help for a command.", exampleText([]string{"help connect"})
 		case "completion":
 			c.Short = "Generate a shell completion script"
-			c.Long = "Generate a completion script for your shell. The script completes commands and flags, as well as your endpoints, clusters and subnets.\n\n" +
+			c.Long = "Generate a completion script for your shell. The script completes commands and flags, as well as your endpoints, clusters, subnets and profiles.\n\n" +
 				`For installation instructions, run "` + name + ` completion SHELL --help".`
 			c.Example = exampleText([]string{"completion bash"})
 			for _, shell := range c.Commands() {
@@ -134,6 +139,8 @@ func endpoints(least, most int) cobra.PositionalArgs {
 			return errors.New("missing ENDPOINT argument: specify the name or resource ID of an Azure private endpoint")
 		case len(values) > most:
 			return fmt.Errorf("unexpected argument %q", values[most])
+		case slices.ContainsFunc(values, blank):
+			return errors.New("ENDPOINT is empty: specify the name or resource ID of an Azure private endpoint")
 		}
 		return nil
 	}

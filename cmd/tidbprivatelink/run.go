@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,11 +28,19 @@ type app struct {
 	timeout   time.Duration
 	quiet     bool
 	wide      bool
+	debug     bool
 	profile   string
 	simulator simulatorFlag
 	// sampleNetworks adds the virtual networks of fleetExample to a new simulator. Only fleet sets
 	// it, because adding them changes the IDs and host names that are generated afterwards.
 	sampleNetworks bool
+
+	progress       *progress // nil until there is a session
+	guard          hangupGuard
+	simulated      sync.Once // prints the note that the run is simulated
+	checkedProfile sync.Once // prints the warnings about the profile
+	tidbRequests   atomic.Int64
+	watching       bool // the command runs until it is stopped
 }
 
 // run carries out one command line and returns the exit code.
@@ -40,9 +51,14 @@ func run(ctx context.Context, args []string, m machine) int {
 		m.width = max(m.width, narrowestScreen)
 	}
 	a := &app{machine: m, args: args}
+	ctx, release := a.guard.watch(ctx, m.hangup)
+	defer release()
 	command, err := a.root().ExecuteContextC(ctx)
 	if err != nil && !a.reached {
-		err = &usageError{err}
+		err, a.output = &usageError{err}, requestedFormat(args)
+	}
+	if errors.Is(err, errOutputClosed) {
+		err = nil
 	}
 	code := exitOf(err)
 	a.tell(command, err, code)
@@ -60,6 +76,8 @@ type verb struct {
 	// cluster is what the flags say of the cluster, which may have its name there; nil if no
 	// flag names one.
 	cluster *names
+	// endless points to a flag that makes the command run until it is stopped; nil if there is none.
+	endless *bool
 	args    cobra.PositionalArgs
 	flags   func(*pflag.FlagSet)
 	// check refuses flags that do not go together, before anything is asked.
@@ -77,13 +95,16 @@ func (a *app) command(v verb) *cobra.Command {
 		Use: v.use, Short: v.short, Long: v.long, Args: hinted(v.args), Example: exampleText(v.examples), SuggestFor: v.also,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		PreRunE: func(*cobra.Command, []string) error {
-			if err := a.check(); err != nil || v.check == nil {
-				return err
+			if v.check == nil {
+				return nil
 			}
 			return v.check()
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			a.reached, a.words = true, wordsOf(c)
+			if a.watching = v.endless != nil && *v.endless; a.watching && !c.Flags().Changed("timeout") {
+				a.timeout = 0
+			}
 			return a.carryOut(c.Context(), v, args)
 		},
 	}
@@ -98,7 +119,10 @@ func (a *app) command(v verb) *cobra.Command {
 }
 
 // check refuses global flags that make no sense.
-func (a *app) check() error {
+func (a *app) check(c *cobra.Command, _ []string) error {
+	if err := rejectEmpty(c.Flags()); err != nil {
+		return err
+	}
 	if a.output == formatWide {
 		a.output, a.wide = formatTable, true
 	}
@@ -115,6 +139,9 @@ func (a *app) carryOut(ctx context.Context, v verb, args []string) (err error) {
 		return stopped(ctx, err)
 	}
 	s.words = a.words
+	if a.simulator.on {
+		a.noteSimulated()
+	}
 	defer func() {
 		if failed := s.close(); failed != nil {
 			err = errors.Join(beside(err), failed)
@@ -133,7 +160,7 @@ func (a *app) carryOut(ctx context.Context, v verb, args []string) (err error) {
 	document, err := v.run(ctx, s, args)
 	s.progress.stop()
 	if document != nil {
-		if err := a.show(ctx, s, document); err != nil {
+		if err := a.show(ctx, s, document); err != nil && !errors.Is(err, errOutputClosed) {
 			return err
 		}
 	}
@@ -143,7 +170,7 @@ func (a *app) carryOut(ctx context.Context, v verb, args []string) (err error) {
 // show prints a document, on a terminal below the name of its cluster.
 func (a *app) show(ctx context.Context, s *session, d *document) error {
 	if a.width > 0 && a.output == formatTable && !d.whole && d.cluster != "" {
-		d.heading = s.heading(ctx, d.cluster)
+		d.heading = "Cluster " + s.clusterLabel(ctx, d.cluster)
 	}
 	return a.print(d)
 }
@@ -173,13 +200,18 @@ func (a *app) print(d *document) error {
 		return err
 	}
 	if a.output == formatTable && a.width > 0 && !a.wide && !d.whole {
-		if text = brief(text, a.width); d.rows != nil {
+		switch {
+		case d.fullIDs:
+			text = wrappedLines(text, a.width)
+		case d.rows == nil:
+			text = brief(text, a.width)
+		default:
 			text = fitted(d.rows, a.width, a.getenv(envNoColor) == "")
 			if d.title != "" {
 				text = brief(failure.Plain(d.title), a.width) + text
 			}
 			for _, note := range d.notes {
-				if isCommand(note) {
+				if note == "" || isCommand(note) {
 					text += note + "\n"
 					continue
 				}
@@ -188,7 +220,14 @@ func (a *app) print(d *document) error {
 		}
 		text = brief(failure.Plain(d.heading), a.width) + text
 	}
-	if _, err := io.WriteString(a.out, text); err != nil {
+	_, err = io.WriteString(a.out, text)
+	for _, warning := range d.warnings {
+		a.warn(warning)
+	}
+	if errors.Is(err, syscall.EPIPE) {
+		return errOutputClosed
+	}
+	if err != nil {
 		return fmt.Errorf("cannot write output: %w", err)
 	}
 	if a.output == formatTable && !a.quiet {

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // On a terminal, output has short names, tables that fit the width, and colored states. Piped
@@ -19,28 +20,67 @@ const narrowest = 8
 // narrowestScreen is the minimum terminal width that output is formatted for.
 const narrowestScreen = 20
 
-// fitted returns rows, the first of which is the header, as a table of at most width characters.
+// wholeColumns are never truncated, because people type or compare their values.
+var wholeColumns = []string{"ENDPOINT", "NAME", "CLUSTER", "PROFILE", "SETTING", "ID", "STATE", "STATUS", "ADDRESS", "property"}
+
+// optionalColumns are dropped, in this order, if a table does not fit otherwise.
+var optionalColumns = []string{"HOST", "ADDRESS"}
+
+// layout returns the width of each column, or 0 for a column that is dropped. The table can exceed
+// width if its names do.
+func layout(rows [][]string, width int) []int {
+	natural := make([]int, len(rows[0]))
+	for _, row := range rows {
+		for i, cell := range row {
+			natural[i] = max(natural[i], utf8.RuneCountInString(cell))
+		}
+	}
+	for optional := optionalColumns; ; optional = optional[1:] {
+		widths := slices.Clone(natural)
+		for total(widths) > width {
+			widest := -1
+			for i, w := range widths {
+				if w > max(narrowest, len(rows[0][i])) && !slices.Contains(wholeColumns, rows[0][i]) && (widest < 0 || w > widths[widest]) {
+					widest = i
+				}
+			}
+			if widest < 0 {
+				break
+			}
+			widths[widest]--
+		}
+		if total(widths) <= width || len(optional) == 0 {
+			return widths
+		}
+		if i := slices.Index(rows[0], optional[0]); i >= 0 {
+			natural[i] = 0
+		}
+	}
+}
+
+// fitted returns rows, the first of which is the header, as a table for a terminal of the given width.
 func fitted(rows [][]string, width int, colors bool) string {
-	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
 			row[i] = cmp.Or(failure.Plain(cell), "-")
-			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
 		}
 	}
-	for total(widths) > width {
-		widest := slices.Index(widths, slices.Max(widths))
-		if widths[widest] <= narrowest {
-			break
-		}
-		widths[widest]--
-	}
+	widths := layout(rows, width)
 	state := max(slices.Index(rows[0], "STATE"), slices.Index(rows[0], "STATUS"))
 	var b strings.Builder
 	for n, row := range rows {
 		var line strings.Builder
 		for i, cell := range row {
-			cell = cut(cell, widths[i])
+			if widths[i] == 0 {
+				continue
+			}
+			room := widths[i]
+			for j, other := range row { // equal values must look equal
+				if other == cell && widths[j] > 0 && !slices.Contains(wholeColumns, rows[0][i]) {
+					room = min(room, widths[j])
+				}
+			}
+			cell = cutApart(cell, row, room)
 			gap := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell)+2)
 			if colors && n > 0 && i == state {
 				cell = colored(cell)
@@ -55,7 +95,9 @@ func fitted(rows [][]string, width int, colors bool) string {
 // total returns the width of a table whose columns are two spaces apart.
 func total(widths []int) (sum int) {
 	for _, w := range widths {
-		sum += w + 2
+		if w > 0 {
+			sum += w + 2
+		}
 	}
 	return sum - 2
 }
@@ -68,14 +110,69 @@ func cut(text string, n int) string {
 	return string([]rune(text)[:n-1]) + "…"
 }
 
+// cutApart truncates a cell like cut. If the cell would then look like another value in its row, it
+// shows the part in which they differ instead.
+func cutApart(cell string, row []string, n int) string {
+	text := []rune(cell)
+	for _, other := range row {
+		same, theirs := 0, []rune(other)
+		for same < min(len(text), len(theirs)) && text[same] == theirs[same] {
+			same++
+		}
+		if other != cell && len(text) > n && same >= n-narrowest/2 {
+			return "…" + cut(string(text[min(same-1, len(text)-n+1):]), n-1)
+		}
+	}
+	return cut(cell, n)
+}
+
+// shortNames maps resource IDs to their names. A name that different IDs share is shown as
+// GROUP/NAME, or as the whole ID if the resource groups have the same name too.
+func shortNames(ids []string) map[string]string {
+	short := map[string]string{}
+	for _, form := range []func(string) string{resourceName, groupAndName} {
+		owners, shared := map[string]string{}, map[string]bool{}
+		for _, id := range ids {
+			key := strings.ToLower(form(id))
+			shared[key] = shared[key] || owners[key] != "" && !strings.EqualFold(owners[key], id)
+			owners[key] = id
+		}
+		for _, id := range ids {
+			if short[id] == "" && !shared[strings.ToLower(form(id))] {
+				short[id] = form(id)
+			}
+		}
+	}
+	for _, id := range ids {
+		short[id] = cmp.Or(short[id], id)
+	}
+	return short
+}
+
+// resourceName returns the name in a resource ID, or VNET/SUBNET for a subnet.
+func resourceName(id string) string {
+	if subnet, err := privatelink.ParseSubnetID(id); err == nil {
+		return subnet.VirtualNetworkName + "/" + subnet.Name
+	}
+	return lastSegment(id)
+}
+
+func groupAndName(id string) string {
+	const group = 4 // the index in /subscriptions/ID/resourceGroups/GROUP
+	if parts := strings.Split(id, "/"); len(parts) > group {
+		return parts[group] + "/" + resourceName(id)
+	}
+	return id
+}
+
 // colored returns a state in green if the connection works, in yellow if it is in progress or not
 // set up, and in red otherwise.
 func colored(state string) string {
 	color := "31"
 	switch state {
-	case "Active":
+	case stateActive, "ACTIVE":
 		color = "32"
-	case "Pending", "Discovered", "Creating", "Deleting", "Unregistered", "Absent":
+	case "Pending", "Discovered", "Creating", "Deleting", stateUnregistered, stateAbsent, stateUnknown, statePaused, "PAUSED":
 		color = "33"
 	}
 	return "\x1b[" + color + "m" + state + "\x1b[0m"
@@ -84,10 +181,16 @@ func colored(state string) string {
 // resourceIDs matches an Azure resource ID and captures the resource's name.
 var resourceIDs = regexp.MustCompile(`(?i)/subscriptions/[^\s,;:()]*/([^\s,;:()/]+)`)
 
-// brief replaces resource IDs with names and wraps the text to width.
+// brief replaces resource IDs with names, keeping different resources apart, and wraps the text to width.
 func brief(text string, width int) string {
+	names := shortNames(resourceIDs.FindAllString(text, -1))
+	return wrappedLines(resourceIDs.ReplaceAllStringFunc(text, func(id string) string { return names[id] }), width)
+}
+
+// wrappedLines wraps each line of a text to width.
+func wrappedLines(text string, width int) string {
 	var b strings.Builder
-	for line := range strings.Lines(resourceIDs.ReplaceAllString(text, "$1")) {
+	for line := range strings.Lines(text) {
 		b.WriteString(wrapped(strings.TrimSuffix(line, "\n"), width, 2) + "\n")
 	}
 	return b.String()

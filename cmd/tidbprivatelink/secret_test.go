@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
 )
 
 // TestNoSecretInFlags: no command has a flag whose value is a secret; what names one
@@ -176,9 +176,9 @@ func TestPrivateKey(t *testing.T) {
 			m, _, log := machineFor(test.env, "")
 			m.asks, m.hidden = test.asks, answering("typed", nil)
 			a := &app{machine: m}
-			credential, err := (*tidbcloud.Credential)(nil), a.missingKey()
+			credential, err := (*endpointenv.Config)(nil), a.missingKey()
 			if err == nil {
-				credential, err = a.tidbCredential(t.Context())
+				credential, err = a.cloudConfig(t.Context())
 			}
 			if test.want == "" {
 				if err != nil || credential == nil {

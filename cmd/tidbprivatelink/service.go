@@ -65,7 +65,7 @@ The output includes the service's resource ID, status, region and DNS zone.`,
 }
 
 func serviceDocument(s endpoint.ServiceSnapshot) *document {
-	d := &document{data: viewService(s), names: []string{s.ResourceID}, cluster: s.NodeGroup.Cluster}
+	d := &document{data: viewService(s), names: []string{s.ResourceID}, cluster: s.NodeGroup.Cluster, fullIDs: true}
 	return d.list(
 		[]string{"cluster", s.NodeGroup.Cluster},
 		[]string{"node group", s.NodeGroup.ID},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -14,13 +15,19 @@ import (
 
 // session is a connection to both clouds, real or simulated, for one command.
 type session struct {
-	client   *endpoint.Client
-	azure    *privatelink.Client
-	tidb     *tidbcloud.Client
-	progress *progress
-	words    words // of the command
-	defaults defaults
-	named    []tidbcloud.Cluster // those that have been looked up by name
+	client           *endpoint.Client
+	azure            *privatelink.Client
+	tidb             *tidbcloud.Client
+	progress         *progress
+	words            words // of the command
+	defaults         defaults
+	named            []tidbcloud.Cluster // of all projects, once they have been listed
+	inDefaultProject []tidbcloud.Cluster
+	projects         []string
+	warn             func(text string)
+	described        []tidbcloud.Cluster // those that have been read by ID
+	// addresses maps a revision of a private endpoint to its IP address, which is costly to read.
+	addresses *sync.Map
 	// inspect is how Inspect looks from the machine: its zero value is this one.
 	inspect endpoint.InspectOptions
 	// real returns the real time in which d passes for the clouds.
@@ -59,12 +66,13 @@ func (a *app) open(ctx context.Context, named func(defaults) error) (*session, e
 // connectTo makes the clients.
 func (a *app) connectTo(p parts) (*session, error) {
 	s := p.session
-	s.progress = a.newProgress(p.now)
-	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.progress.watching("Azure", p.options)}})
+	s.progress, s.addresses, s.warn = a.newProgress(p.now), &sync.Map{}, a.warn
+	a.progress, p.options = s.progress, a.observed(p.options)
+	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.progress.watching(cloudAzure, p.options)}})
 	if err != nil {
 		return nil, err
 	}
-	tidb, err := tidbcloud.NewClient(p.tidb, &tidbcloud.ClientOptions{ClientOptions: s.progress.watching("TiDB Cloud", p.options), Endpoint: p.address})
+	tidb, err := tidbcloud.NewClient(p.tidb, &tidbcloud.ClientOptions{ClientOptions: s.progress.watching(cloudTiDB, p.options), Endpoint: p.address})
 	if err != nil {
 		return nil, err
 	}

@@ -1,91 +1,91 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"strings"
+	"cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// States of a connection that neither cloud reports itself.
+// stateActive is the only state in which applications can connect.
+const stateActive = "Active"
+
+// States that neither cloud reports itself.
 const (
 	stateGone         = "Gone"         // registered, but there is no such private endpoint
 	stateUnregistered = "Unregistered" // TiDB Cloud does not list it
 	stateAbsent       = "Absent"       // neither cloud has it
+	stateWrongAddress = "WrongAddress" // registered with an IP address that it does not have
+	stateOtherService = "OtherService" // connects to another cluster, node group or service
+	statePaused       = "Paused"       // the cluster is paused or has not finished resuming
+	stateUnknown      = "Unknown"      // a cloud could not be read
 )
 
-// stateOf combines the statuses of both clouds into one word. An endpoint is Active only if Azure
-// agrees with TiDB Cloud.
-func stateOf(e endpoint.EndpointSnapshot) string {
-	status, azure := e.Connection.Status, e.ConnectionStatus
+// stateAt returns the state of an endpoint at a service. [endpoint.Judge] decides whether the
+// endpoint works. This function only chooses a name for the reason why it does not.
+func stateAt(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) string {
+	verdict := endpoint.Judge(endpoint.Spec{}, service, e)
+	status, azure, exists := e.Connection.Status, e.ConnectionStatus, e.ProvisioningState != ""
 	switch {
-	case azure != "" && azure != privatelink.ConnectionStatusApproved && azure != privatelink.ConnectionStatusPending:
-		return string(azure) // Rejected or Disconnected
-	case status == "" && e.ProvisioningState == "":
+	case verdict.Works:
+		return stateActive
+	case !exists && status == "":
 		return stateAbsent
+	case !exists && (status == endpoint.StatusActive || status == endpoint.StatusPending):
+		return stateGone
+	case exists && !verdict.Described && service.ResourceID != "" && e.ServiceID != "" && !pendingAlias(e):
+		return stateOtherService
+	case azure != "" && azure != privatelink.ConnectionStatusApproved && azure != privatelink.ConnectionStatusPending:
+		return string(azure) // such as Rejected or Disconnected
+	case e.ProvisioningState == privatelink.ProvisioningStateDeleting:
+		return endpoint.StatusDeleting.String()
 	case status == "":
 		return stateUnregistered
-	case status == endpoint.StatusActive && e.ProvisioningState == "":
-		return stateGone
-	case status == endpoint.StatusActive && azure != privatelink.ConnectionStatusApproved:
+	case status != endpoint.StatusActive:
+		return status.String()
+	case azure != privatelink.ConnectionStatusApproved:
 		return endpoint.StatusPending.String()
+	case e.PrivateIPAddress != "" && e.Connection.PrivateIPAddress != "" && e.PrivateIPAddress != e.Connection.PrivateIPAddress:
+		return stateWrongAddress
 	}
-	return status.String()
+	return cmp.Or(stoppedState(service.ClusterState), stateUnknown)
 }
 
-// compare returns the state of each connection, listing the Azure endpoints once per resource
-// group. If a resource group cannot be read, its states are "" and the error gives the cause.
-func (s *session) compare(ctx context.Context, all []endpoint.Connection) (states []string, err error) {
-	type side struct {
-		endpoints map[string]privatelink.PrivateEndpoint
-		err       error
+// stoppedState returns the state of a connected endpoint whose cluster does not accept connections,
+// or "" for any other cluster.
+func stoppedState(cluster tidbcloud.ClusterState) string {
+	switch cluster {
+	case tidbcloud.ClusterStatePausing, tidbcloud.ClusterStatePaused, tidbcloud.ClusterStateResuming:
+		return statePaused
+	case tidbcloud.ClusterStateDeleting, tidbcloud.ClusterStateDeleted:
+		return endpoint.StatusDeleting.String()
 	}
-	groups := map[string]side{}
-	for _, c := range all {
-		id, bad := privatelink.ParsePrivateEndpointID(c.EndpointID)
-		if bad != nil {
-			states = append(states, "")
-			continue
-		}
-		key := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
-		group, asked := groups[key]
-		if !asked {
-			group.endpoints, group.err = s.endpointsOf(ctx, id)
-			groups[key], err = group, errors.Join(err, group.err)
-		}
-		if group.err != nil {
-			states = append(states, "")
-			continue
-		}
-		snapshot := endpoint.EndpointSnapshot{ID: id, Connection: c}
-		if azure, there := group.endpoints[strings.ToLower(id.Name)]; there {
-			snapshot.ProvisioningState = azure.ProvisioningState
-			for _, connection := range azure.Connections {
-				snapshot.ConnectionStatus = connection.Status
-			}
-		}
-		states = append(states, stateOf(snapshot))
-	}
-	return states, err
+	return ""
 }
 
-// endpointsOf returns the private endpoints in the same resource group as id, keyed by lowercase
-// name.
-func (s *session) endpointsOf(ctx context.Context, id privatelink.PrivateEndpointID) (map[string]privatelink.PrivateEndpoint, error) {
-	found := map[string]privatelink.PrivateEndpoint{}
-	for pager := s.azure.NewListPrivateEndpointsPager(id.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: id.ResourceGroupName}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if errors.Is(err, privatelink.ErrNotFound) {
-			return found, nil // the resource group was deleted
-		}
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range page.PrivateEndpoints {
-			found[strings.ToLower(e.ID.Name)] = e
-		}
+// pendingAlias reports whether an endpoint targets an alias and waits for approval. Until TiDB
+// Cloud lists such an endpoint, its service is not known.
+func pendingAlias(e endpoint.EndpointSnapshot) bool {
+	_, err := privatelink.ParseAlias(e.ServiceID)
+	return err == nil && e.ConnectionStatus == privatelink.ConnectionStatusPending
+}
+
+// reasonAt explains why an endpoint does not work at a service, or returns "" if it works.
+func reasonAt(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) string {
+	if verdict := endpoint.Judge(endpoint.Spec{}, service, e); !verdict.Works {
+		return verdict.Reason
 	}
-	return found, nil
+	return ""
+}
+
+// targetOf returns the service that an endpoint targets, for callers that have not read the
+// service. Use it only if the library has checked the target and the cluster, as Connect does.
+func targetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.ServiceSnapshot {
+	return endpoint.ServiceSnapshot{NodeGroup: group, ResourceID: e.ServiceID}
+}
+
+// stateOf returns the state of an endpoint that Connect has returned.
+func stateOf(e endpoint.EndpointSnapshot) string {
+	return stateAt(targetOf(e.Connection.NodeGroup, e), e)
 }

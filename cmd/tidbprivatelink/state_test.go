@@ -23,6 +23,7 @@ func TestStateOf(t *testing.T) {
 		stateAbsent:       {},
 		stateUnregistered: {ProvisioningState: "Succeeded", ConnectionStatus: privatelink.ConnectionStatusPending},
 	} {
+		e.ServiceID = "service"
 		if got := stateOf(e); got != want {
 			t.Errorf("%+v is %s, want %s", e, got, want)
 		}
@@ -76,7 +77,7 @@ func TestStatusOfARejectedEndpoint(t *testing.T) {
 				}
 			}
 		}
-		d, err := names{}.list(t.Context(), s)
+		d, err := names{}.list(t.Context(), s, false)
 		if err != nil {
 			t.Fatal(err)
 		}

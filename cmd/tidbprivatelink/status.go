@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -9,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // listView is what TiDB Cloud lists for a node group, as programs get it.
@@ -19,7 +18,7 @@ type listView struct {
 
 type listedView struct {
 	ID               string `json:"id"`
-	State            string `json:"state"` // "" if Azure cannot be read
+	State            string `json:"state"`
 	Status           string `json:"status"`
 	Message          string `json:"message"`
 	PrivateIPAddress string `json:"privateIpAddress"`
@@ -27,11 +26,13 @@ type listedView struct {
 	Port             int    `json:"port"`
 	Cluster          string `json:"cluster"`
 	NodeGroup        string `json:"nodeGroup"`
+	ClusterName      string `json:"clusterName"`
+	Reason           string `json:"reason"` // why the state is not Active
 }
 
 func (a *app) status() *cobra.Command {
 	var n names
-	var all, wait, watch bool
+	var all, broken, wait, watch bool
 	return a.command(verb{
 		use: "status [ENDPOINT]", short: "List endpoints, or show the status of one", args: endpoints(0, 1),
 		long: `Show the status of a private endpoint in Azure and TiDB Cloud, or list a cluster's endpoints.
@@ -39,20 +40,26 @@ func (a *app) status() *cobra.Command {
 Without ENDPOINT, the command lists the endpoints of the cluster's node group, like the Networking
 page of the TiDB Cloud console.
 
-An endpoint is shown as Active only if both clouds report it as connected. In JSON and YAML output,
-"state" is this combined result and "status" is the value that TiDB Cloud reports.`,
+An endpoint is shown as Active only if it works: both clouds report it as connected, it is
+registered with its own IP address, and the cluster is not paused. In JSON and YAML output, "state"
+is this result, "reason" explains any other state, and "status" is the value that TiDB Cloud reports.
+
+If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
+Active. The exit code is 1 if none of the endpoints can be read.`,
 		also: []string{"list", "ls", "get", "show", "describe"},
 		examples: []string{
 			"# List the endpoints of the cluster named prod", "status --cluster prod",
 			"# Try it on the simulator, without an account", "status --simulator",
 			"# Show one simulated endpoint", "status connected --simulator",
 			"# List the endpoints of all simulated clusters", "status -A --simulator",
+			"# List the simulated endpoints that do not work", "status --broken --simulator",
 		},
 		flags: func(flags *pflag.FlagSet) {
 			n.flags(flags)
 			flags.BoolVarP(&all, "all-clusters", "A", false, "List the endpoints of all clusters on Azure")
+			flags.BoolVar(&broken, "broken", false, "List only the endpoints whose state is not Active")
 			flags.BoolVar(&wait, "wait", false, "Wait until ENDPOINT is Active, which takes about 5 minutes after it is accepted")
-			flags.BoolVarP(&watch, "watch", "w", false, "Keep running and print the status whenever it changes")
+			flags.BoolVarP(&watch, "watch", "w", false, "Print the status whenever it changes, until you interrupt the command or an explicit --timeout expires")
 		},
 		check: func() error {
 			if wait && watch {
@@ -60,6 +67,7 @@ An endpoint is shown as Active only if both clouds report it as connected. In JS
 			}
 			return nil
 		},
+		endless: &watch,
 		cluster: &n,
 		listed:  n.endpointNames,
 		named: func(d defaults, args []string) error {
@@ -72,31 +80,40 @@ An endpoint is shown as Active only if both clouds report it as connected. In JS
 			return n.existingNamed(d, args)
 		},
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
-			look := func() (*document, error) { return n.list(ctx, s) }
+			look := func() (*document, error) { return n.list(ctx, s, broken) }
 			switch {
 			case all && len(args) > 0:
 				return nil, misused("--all-clusters cannot be used with an ENDPOINT argument")
+			case broken && len(args) > 0:
+				return nil, misused("--broken cannot be used with an ENDPOINT argument")
+			case wait && len(args) == 0:
+				return nil, misused("--wait requires an ENDPOINT argument")
 			case all:
 				look = func() (*document, error) {
 					listed, err := s.everywhere(ctx)
 					if err != nil {
 						return nil, err
 					}
-					return s.listDocument(ctx, listed, true), nil
+					return s.listDocument(ctx, s.survey(ctx, listed), listing{allClusters: true, brokenOnly: broken})
 				}
 			case len(args) > 0:
 				look = func() (*document, error) {
-					ep, group, err := n.existing(ctx, s, args[0])
+					ep, service, err := n.existing(ctx, s, args[0])
 					if err != nil {
 						return nil, err
 					}
 					if wait {
 						err = ep.WaitUntilActive(ctx, nil)
 					}
-					return endpointDocument(group, ep.Snapshot()), err
+					d := endpointDocument(service, ep.Snapshot())
+					if stateAt(service, ep.Snapshot()) == stateOtherService {
+						d.warnings = []string{a.belongsElsewhere(ctx, s, service, ep.Snapshot())}
+					}
+					if reason := reasonAt(service, ep.Snapshot()); wait && err == nil && reason != "" {
+						err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
+					}
+					return d, err
 				}
-			case wait:
-				return nil, misused("--wait requires an ENDPOINT argument")
 			}
 			if watch {
 				return nil, a.watch(ctx, s, look)
@@ -107,7 +124,7 @@ An endpoint is shown as Active only if both clouds report it as connected. In JS
 }
 
 // list returns what TiDB Cloud lists for a node group.
-func (n names) list(ctx context.Context, s *session) (*document, error) {
+func (n names) list(ctx context.Context, s *session, brokenOnly bool) (*document, error) {
 	group, err := n.group(s.defaults)
 	if err != nil {
 		return nil, err
@@ -120,11 +137,14 @@ func (n names) list(ctx context.Context, s *session) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := s.listDocument(ctx, all, false)
+	for i := range all {
+		all[i].NodeGroup = service.Snapshot().NodeGroup // a response may omit it
+	}
+	d, err := s.listDocument(ctx, s.survey(ctx, all, service.Snapshot()), listing{brokenOnly: brokenOnly})
 	if d.cluster = group.Cluster; len(all) == 0 {
 		d.next = "The cluster has no endpoints. To create one, run '" + name + " connect NAME'.\n"
 	}
-	return d, nil
+	return d, err
 }
 
 // connections returns what TiDB Cloud lists for a service; beside an error, what came before it.
@@ -137,46 +157,4 @@ func connections(ctx context.Context, service *endpoint.EndpointService) (all []
 		all = append(all, page.Connections...)
 	}
 	return all, nil
-}
-
-// everywhere returns what TiDB Cloud lists for all clusters on Azure.
-func (s *session) everywhere(ctx context.Context) (all []endpoint.Connection, err error) {
-	const every, most = "-", 100 // the ID of all clusters; connections in a page
-	for pager := s.tidb.NewListPrivateEndpointConnectionsPager(every, every, &tidbcloud.ListPrivateEndpointConnectionsOptions{CloudProvider: tidbcloud.CloudProviderAzure, PageSize: most}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range page.PrivateEndpointConnections {
-			all = append(all, endpoint.Connection{
-				NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
-				Status: endpoint.Status(c.EndpointState), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
-			})
-		}
-	}
-	return all, nil
-}
-
-// listDocument returns what to print for connections, with the state of each. several says that
-// they are of more than one cluster.
-func (s *session) listDocument(ctx context.Context, all []endpoint.Connection, several bool) *document {
-	states, unread := s.compare(ctx, all)
-	d, view := &document{}, listView{Endpoints: []listedView{}}
-	rows := [][]string{{"STATUS", "ADDRESS", "HOST", "ENDPOINT"}}
-	for i, c := range all {
-		view.Endpoints = append(view.Endpoints, listedView{c.EndpointID, states[i], string(c.Status), c.Message, c.PrivateIPAddress, c.Host, c.Port, c.NodeGroup.Cluster, c.NodeGroup.ID})
-		rows = append(rows, []string{cmp.Or(states[i], c.Status.String()+"?"), c.PrivateIPAddress, hostAndPort(c), c.EndpointID})
-		d.names = append(d.names, c.EndpointID)
-	}
-	if several {
-		rows[0] = append([]string{"CLUSTER"}, rows[0]...)
-		for i, c := range all {
-			rows[i+1] = append([]string{c.NodeGroup.Cluster}, rows[i+1]...)
-		}
-	}
-	if unread != nil {
-		d.next = "Statuses marked with ? come from TiDB Cloud only, because Azure could not be read: " + s.words.failure(unread).String() + "\n"
-	}
-	d.data = view
-	return d.tabulate(rows)
 }

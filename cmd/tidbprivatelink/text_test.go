@@ -144,7 +144,7 @@ func TestWatch(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		err := a.watch(interruption(t, 5*time.Minute), s, func() (*document, error) { return names{}.list(t.Context(), s) })
+		err := a.watch(interruption(t, 5*time.Minute), s, func() (*document, error) { return names{}.list(t.Context(), s, false) })
 		if err == nil || strings.Count(out.String(), "ENDPOINT") != 2 || strings.Count(out.String(), "Active") != 1 || strings.Count(out.String(), "Rejected") != 1 {
 			t.Errorf("%v, it printed\n%s", err, out)
 		}

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"maps"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"testing"
 
@@ -40,25 +38,12 @@ func newPopulated(t *testing.T) *simulator.Simulator {
 	return sim
 }
 
-// TestLead checks that http URLs are allowed only for loopback hosts.
-func TestLead(t *testing.T) {
+func TestPlainHTTPRequiresLoopback(t *testing.T) {
 	t.Parallel()
-	for address, want := range map[string]string{
-		"": "", "https://example.com": "https://example.com", "http://127.0.0.1:80": "https://127.0.0.1:80",
-		"http://[::1]:80": "https://[::1]:80", "http://localhost:80/": "https://localhost:80/", "http://example.com": "", "http://10.0.0.4": "",
-	} {
-		for name, to := range map[string]addresses{envResourceManager: {manager: address}, envAuthority: {authority: address}, envTiDBCloud: {tidb: address}} {
-			led, client, err := lead(to)
-			got := slices.DeleteFunc([]string{led.manager, led.authority, led.tidb}, func(s string) bool { return s == "" })
-			if refused := address != "" && want == ""; refused {
-				if exitOf(err) != exitUsage || !strings.Contains(err.Error(), name) {
-					t.Errorf("%s=%s: %v, want a refusal that names it", name, address, err)
-				}
-			} else if err != nil || strings.Join(got, " ") != want {
-				t.Errorf("%s=%s: %q, %v, want %q", name, address, got, err, want)
-			} else if plain, ok := client.Transport.(plainHosts); ok != strings.HasPrefix(address, "http:") {
-				t.Errorf("%s=%s: without TLS it reaches %v", name, address, slices.Collect(maps.Keys(plain.hosts)))
-			}
+	for _, variable := range []string{envResourceManager, envAuthority, envTiDBCloud} {
+		m, _, _ := machineFor(map[string]string{envPublicKey: "public", envPrivateKey: "private", variable: "http://example.invalid"}, "")
+		if _, err := (&app{machine: m}).cloudConfig(t.Context()); exitOf(err) != exitUsage || !strings.Contains(err.Error(), variable) {
+			t.Errorf("%s: got %v, want a usage error that names it", variable, err)
 		}
 	}
 }

@@ -31,7 +31,8 @@ fails.`,
 		listed:  n.endpointNames,
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
-			return s.checked(n.verify(ctx, s, args[0], ip))
+			report, err := n.verify(ctx, s, args[0], ip)
+			return s.checked(ctx, report, err)
 		},
 	})
 }

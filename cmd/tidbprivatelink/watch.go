@@ -5,21 +5,29 @@ import (
 	"time"
 )
 
-// watchTime is the polling interval of --watch. Each poll takes about three requests, and an API
-// key allows 100 per minute.
+// watchTime is the shortest polling interval of --watch.
 const watchTime = 10 * time.Second
+
+// watchTimePerRequest lengthens the interval for polls that take many requests to TiDB Cloud, so
+// that a watch uses at most 30 of the API key's 100 requests per minute.
+const watchTimePerRequest = 2 * time.Second
 
 // watch polls with look and prints the result whenever it changes, until ctx ends. After the first
 // successful poll, errors are reported and polling continues.
 func (a *app) watch(ctx context.Context, s *session, look func() (*document, error)) error {
 	last := ""
 	for {
+		before := a.tidbRequests.Load()
 		d, err := look()
-		if err != nil && (last == "" || ctx.Err() != nil) {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if err != nil && last == "" {
 			return err
 		}
+		interval := max(watchTime, time.Duration(a.tidbRequests.Load()-before)*watchTimePerRequest)
 		if err != nil {
-			s.progress.say("watch", "retrying after an error: "+s.words.failure(err).Error)
+			a.warn("the last status may be out of date; retrying after an error: " + s.words.failure(err).Error)
 		} else if text, err := formatJSON.render(d); err != nil {
 			return err
 		} else if text != last {
@@ -32,7 +40,7 @@ func (a *app) watch(ctx context.Context, s *session, look func() (*document, err
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(s.real(watchTime)):
+		case <-time.After(s.real(interval)):
 		}
 	}
 }

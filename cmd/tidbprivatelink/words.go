@@ -48,6 +48,7 @@ func (w words) report(r endpoint.Report) endpoint.Report {
 	r.Checks = slices.Clone(r.Checks)
 	for i, check := range r.Checks {
 		r.Checks[i].Remedy = check.RemedyIn(w)
+		r.Checks[i].Found = withoutGoNames(check.Found)
 	}
 	return r
 }

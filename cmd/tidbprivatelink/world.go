@@ -2,13 +2,18 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/greeter"
 	"github.com/tidb-azure/tidbprivatelink/internal/statefile"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -26,13 +31,18 @@ type simulatorFlag struct {
 }
 
 func (f *simulatorFlag) String() string { return f.file }
-func (f *simulatorFlag) Type() string   { return "bool" } // which the help shows without its value
+func (f *simulatorFlag) Type() string   { return "file" }
 func (f *simulatorFlag) Set(value string) error {
-	if value == "" {
-		return fmt.Errorf("the state file name must not be empty")
-	}
-	if f.on, f.file = true, value; value == newWorld {
-		f.file = ""
+	on, err := strconv.ParseBool(strings.ToLower(failure.Pasted(value)))
+	switch {
+	case blank(value):
+		return errors.New("the value is empty; use true, false or the name of a state file")
+	case err == nil:
+		f.on, f.file = on, ""
+	case slices.Contains([]string{"yes", "no", "on", "off", "y", "n"}, strings.ToLower(failure.Pasted(value))):
+		return fmt.Errorf("use true or false, or ./%s for a state file with this name", value)
+	default:
+		f.on, f.file = true, value
 	}
 	return nil
 }

@@ -1,0 +1,158 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// auditedEndpoint is an endpoint with its findings at one node group.
+type auditedEndpoint struct {
+	id       string
+	state    string
+	findings []endpoint.Finding
+}
+
+// safe returns the clouds in which the endpoint is safe to delete.
+func (e auditedEndpoint) safe() (clouds []string) {
+	for _, f := range e.findings {
+		for _, cloud := range originsOf(f) {
+			if !slices.Contains(clouds, cloud) {
+				clouds = append(clouds, cloud)
+			}
+		}
+	}
+	return clouds
+}
+
+// disposable reports whether everything with the endpoint's ID can be deleted. The ID of an
+// orphaned registration may now belong to a working endpoint of another service.
+func (e auditedEndpoint) disposable() bool {
+	return len(e.safe()) > 0 && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.state)
+}
+
+// auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state as "status"
+// does.
+func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Finding) (all []auditedEndpoint) {
+	var listed []endpoint.Connection
+	index := map[string]int{}
+	for _, f := range findings {
+		key := strings.ToLower(f.EndpointID) + " " + f.NodeGroup.String()
+		if _, seen := index[key]; !seen {
+			index[key] = len(all)
+			c := f.Connection
+			c.EndpointID, c.NodeGroup = f.EndpointID, f.NodeGroup
+			all, listed = append(all, auditedEndpoint{id: f.EndpointID}), append(listed, c)
+		}
+		all[index[key]].findings = append(all[index[key]].findings, f)
+	}
+	for i, e := range s.survey(ctx, listed) {
+		all[i].state = e.state()
+	}
+	return all
+}
+
+// auditDocument returns what to print for an audit. -o name prints only the endpoints that are safe
+// to delete, because its output is often piped to a command that deletes them.
+func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint) *document {
+	view := auditView{Endpoints: audit.Endpoints, Findings: []findingView{}}
+	d := &document{table: writeText(explainedOnce(*audit))}
+	var ids, commands []string
+	for _, e := range endpoints {
+		ids = append(ids, e.id)
+	}
+	short := shortNames(ids)
+	var notes explanations
+	for _, e := range endpoints {
+		var kinds []string
+		fix := e.findings[0]
+		for _, f := range e.findings {
+			command := m.command(f, e.disposable())
+			kinds = append(kinds, string(f.Kind))
+			view.Findings = append(view.Findings, viewFinding(f, e.state, command))
+			d.cells = append(d.cells, []string{f.EndpointID, e.state, string(f.Kind), strings.Join(originsOf(f), ","), command})
+			if f.Kind != endpoint.FindingKindNotRegistered && len(f.SafeToDelete) > 0 {
+				fix = f
+			}
+			if f.Kind != endpoint.FindingKindDuplicate {
+				notes.add(short[e.id], f.Found+"; "+f.Remedy)
+			}
+		}
+		if d.rows == nil {
+			d.rows = [][]string{{"ENDPOINT", "STATE", "FINDING", "SAFE TO DELETE"}}
+		}
+		d.rows = append(d.rows, []string{short[e.id], e.state, strings.Join(kinds, ", "), strings.Join(e.safe(), ", ")})
+		commands = append(commands, "  "+m.command(fix, e.disposable()))
+		if e.disposable() && !slices.Contains(d.names, e.id) {
+			d.names = append(d.names, e.id)
+		}
+	}
+	for _, e := range endpoints { // one endpoint can have findings at several node groups
+		if !e.disposable() {
+			d.names = slices.DeleteFunc(d.names, func(id string) bool { return strings.EqualFold(id, e.id) })
+		}
+	}
+	if len(endpoints) > 0 {
+		d.notes = slices.Concat([]string{""}, duplicateNotes(audit.Findings), notes.lines(), []string{"", "Suggested commands:"}, commands)
+	}
+	d.data = view
+	return d
+}
+
+// duplicateGroup identifies the endpoints that connect one subnet to one service.
+func duplicateGroup(f endpoint.Finding) string {
+	return strings.ToLower(f.SubnetID.String() + " " + cmp.Or(f.NodeGroup.ID, f.ServiceID))
+}
+
+// duplicateNotes explains each group of duplicates once. An endpoint that does not work has another
+// finding with its own remedy, so the remedy for working duplicates takes precedence.
+func duplicateNotes(findings []endpoint.Finding) (notes []string) {
+	index := map[string]int{}
+	for _, f := range findings {
+		if f.Kind != endpoint.FindingKindDuplicate {
+			continue
+		}
+		i, seen := index[duplicateGroup(f)]
+		if !seen {
+			i, index[duplicateGroup(f)], notes = len(notes), len(notes), append(notes, "Duplicate: "+f.Found)
+		}
+		if f.Connection.Status == endpoint.StatusActive && len(f.SafeToDelete) == 0 {
+			notes[i] = "Duplicate: " + f.Found + "; " + f.Remedy
+		}
+	}
+	return notes
+}
+
+// explainedOnce returns an audit in which a duplicate refers to an earlier row with the same
+// explanation instead of repeating it.
+func explainedOnce(audit endpoint.Audit) endpoint.Audit {
+	audit.Findings = slices.Clone(audit.Findings)
+	first := map[string]string{}
+	for i, f := range audit.Findings {
+		if f.Kind != endpoint.FindingKindDuplicate {
+			continue
+		}
+		key := duplicateGroup(f) + f.Remedy
+		if other, seen := first[key]; seen {
+			audit.Findings[i].Found, audit.Findings[i].Remedy = "duplicate of "+other, "see above"
+		} else {
+			first[key] = lastSegment(f.EndpointID)
+		}
+	}
+	return audit
+}
+
+// onlyClusters removes the findings that are not about the given clusters, and returns a warning if
+// there were any. The library also reports the other TiDB Cloud endpoints of each subscription.
+func onlyClusters(audit *endpoint.Audit, clusters []string) (warnings []string) {
+	before := len(audit.Findings)
+	audit.Findings = slices.DeleteFunc(audit.Findings, func(f endpoint.Finding) bool { return !slices.Contains(clusters, f.NodeGroup.Cluster) })
+	if omitted := before - len(audit.Findings); omitted > 0 {
+		warnings = append(warnings, fmt.Sprintf("omitted %d finding(s) about other or deleted clusters; to see them, run the audit with --all-clusters", omitted))
+	}
+	return warnings
+}

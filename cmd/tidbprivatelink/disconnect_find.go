@@ -1,0 +1,126 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// deletion is what the ENDPOINT argument of disconnect refers to.
+type deletion struct {
+	// spec has no endpoint ID if the argument is a name that matches nothing in any resource group.
+	spec endpoint.Spec
+	// namesakes are the cluster's endpoints with this name in other resource groups. They are set
+	// only if the selected resource group has no such endpoint.
+	namesakes []string
+	warnings  []string
+}
+
+// findDeletion resolves the argument of disconnect. A name that matches nothing is not an error,
+// so that the command can be repeated.
+func (n names) findDeletion(ctx context.Context, s *session, w wish, text string) (d deletion, err error) {
+	if !nameAlone(text) {
+		d.spec, err = n.find(ctx, s, w, text)
+		return d, err
+	}
+	id, err := n.locate(s.defaults, w, text)
+	var unnamed *unnamedError
+	switch {
+	case errors.As(err, &unnamed):
+		return n.searchDeletion(ctx, s, w, id)
+	case err != nil:
+		return d, err
+	}
+	if d.spec, err = n.spec(s.defaults, w, id.String()); err != nil {
+		return d, err
+	}
+	// Disconnect reports any other error, and explains what it means for the deletion.
+	if _, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true}); !errors.Is(err, endpoint.ErrNotFound) {
+		return d, nil
+	}
+	found, _, err := s.endpointsNamed(ctx, d.spec, id)
+	if errors.Is(err, endpoint.ErrNotFound) || errors.Is(err, endpoint.ErrPermission) {
+		return d, nil // the cluster may have been deleted, which Disconnect handles
+	}
+	if err != nil || len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
+		return d, err
+	}
+	problem := fmt.Sprintf("resource group %s has no endpoint named %s, but the cluster is connected to %s", id.ResourceGroupName, id.Name, strings.Join(found, " and "))
+	const remedy = "to delete that endpoint, pass its resource ID"
+	if n.resourceGroup == "" { // the group is only a default, so the user may well mean the other endpoint
+		return d, &endpoint.Error{Op: "find endpoint", Found: problem, Remedy: remedy + ". To delete only in the group that was searched, add --resource-group " + quoted(id.ResourceGroupName), Err: endpoint.ErrMismatch}
+	}
+	d.namesakes, d.warnings = found, []string{problem + "; " + remedy}
+	return d, nil
+}
+
+// searchDeletion finds an endpoint whose resource group is not known. id has the name, and possibly
+// the subscription.
+func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privatelink.PrivateEndpointID) (d deletion, err error) {
+	if d.spec.NodeGroup, err = n.group(s.defaults); err != nil {
+		return d, err
+	}
+	found, inAzure, err := s.endpointsNamed(ctx, d.spec, id)
+	switch {
+	case err != nil:
+	case len(found) > 1:
+		err = ambiguous(id.Name, found)
+	case len(found) == 1:
+		d.spec, err = n.spec(s.defaults, w, found[0])
+	case !inAzure:
+		d.warnings = []string{fmt.Sprintf("the cluster has no endpoint named %s in TiDB Cloud, but Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group", id.Name)}
+	}
+	return d, err
+}
+
+// endpointsNamed returns the IDs of the endpoints that have the name of id and that spec describes. It
+// searches TiDB Cloud's list and the subscription of id, and reports whether Azure could be searched.
+func (s *session) endpointsNamed(ctx context.Context, spec endpoint.Spec, id privatelink.PrivateEndpointID) (found []string, inAzure bool, err error) {
+	service, err := s.client.Service(ctx, spec.NodeGroup, nil)
+	if err != nil {
+		return nil, false, err
+	}
+	listed, err := connections(ctx, service)
+	if err != nil {
+		return nil, false, err
+	}
+	registered := map[string]endpoint.Connection{}
+	for _, c := range listed {
+		if strings.EqualFold(lastSegment(c.EndpointID), id.Name) {
+			registered[strings.ToLower(c.EndpointID)] = c
+		}
+	}
+	if id.SubscriptionID != "" {
+		all, err := s.privateEndpoints(ctx, id.SubscriptionID, "")
+		inAzure = err == nil // a narrow role can delete an endpoint without listing the subscription
+		for _, azure := range all {
+			if !strings.EqualFold(azure.ID.Name, id.Name) {
+				continue
+			}
+			key := strings.ToLower(azure.ID.String())
+			e := withAzure(service.Snapshot(), endpoint.EndpointSnapshot{ID: azure.ID, Connection: registered[key]}, azure)
+			if endpoint.Judge(spec, service.Snapshot(), e).Described {
+				found = append(found, azure.ID.String())
+			} else if spec.SubnetID == (privatelink.SubnetID{}) {
+				continue // a registration of this name, if any, still counts
+			}
+			delete(registered, key)
+		}
+	}
+	for _, c := range registered {
+		found = append(found, c.EndpointID)
+	}
+	slices.SortFunc(found, compareFold)
+	return found, inAzure, ctx.Err()
+}
+
+// ambiguous returns the error for a name that several endpoints have.
+func ambiguous(name string, ids []string) error {
+	return misused("more than one endpoint is named %q; specify one of these resource IDs: %s", failure.Pasted(name), strings.Join(ids, ", "))
+}

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// rejectEmpty rejects flags that were given an empty value. In a script, that is usually an unset
+// variable, and using the default instead could select a production resource.
+func rejectEmpty(flags *pflag.FlagSet) (err error) {
+	flags.Visit(func(f *pflag.Flag) {
+		values := []string{f.Value.String()}
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			values = list.GetSlice()
+		}
+		// --message is free text. --tag and --simulator check their own values.
+		if !slices.Contains([]string{"message", "tag", "simulator"}, f.Name) && slices.ContainsFunc(values, blank) {
+			err = errors.Join(err, fmt.Errorf("--%s is empty; specify a value, or omit the flag to use the default", f.Name))
+		}
+	})
+	return err
+}
+
+func blank(value string) bool { return failure.Pasted(value) == "" }
+
+// explainFlagError replaces the errors of Go's parsers with a description of the expected value.
+func explainFlagError(_ *cobra.Command, err error) error {
+	var invalid *pflag.InvalidValueError
+	if !errors.As(err, &invalid) {
+		return err
+	}
+	f, expected := invalid.GetFlag(), invalid.Unwrap().Error()
+	switch f.Value.Type() {
+	case "bool":
+		expected = "use true or false"
+	case "int":
+		expected = "use a whole number"
+	case "duration":
+		expected = "use a number with a unit, such as 90s, 10m or 1h"
+	}
+	return fmt.Errorf("invalid --%s %q: %s", f.Name, invalid.GetValue(), expected)
+}
+
+// windowsPrefix matches the directory that Git Bash and MSYS2 put before an argument that starts
+// with a slash, such as C:/Program Files/Git.
+var windowsPrefix = regexp.MustCompile(`(?i)^[a-z]:[/\\].*?(/subscriptions/)`)
+
+// typedID returns a resource ID as the user typed it, before a shell turned it into a path.
+func typedID(text string) string { return windowsPrefix.ReplaceAllString(failure.Pasted(text), "$1") }

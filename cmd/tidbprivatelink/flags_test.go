@@ -1,0 +1,76 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/spf13/pflag"
+)
+
+func TestEmptyValuesAreRejected(t *testing.T) {
+	t.Parallel()
+	for _, c := range commands() {
+		if c.HasSubCommands() || builtIn(c) {
+			continue
+		}
+		line := strings.Fields(c.CommandPath())[1:]
+		for _, argument := range strings.Fields(c.Use)[1:] {
+			if !strings.HasPrefix(argument, "[") {
+				line = append(line, "subnet") // valid as an endpoint, a setting and a value
+			}
+		}
+		check := func(f *pflag.Flag) {
+			for _, value := range []string{"", " \r"} {
+				if r := invoke(t, nil, "", append(slices.Clone(line), "--simulator", "--"+f.Name+"="+value)...); f.Name != "message" && (r.code != exitUsage || !strings.Contains(r.log, "--"+f.Name)) {
+					t.Errorf("%v --%s=%q: %+v", line, f.Name, value, r)
+				}
+			}
+		}
+		c.LocalFlags().VisitAll(check)
+		c.InheritedFlags().VisitAll(check)
+	}
+	for _, line := range [][]string{{"disconnect", "", "--yes", "--simulator"}, {"status", "", "--simulator"}, {"config", "set", "cluster", ""}} {
+		if r := invoke(t, nil, "", line...); r.code != exitUsage || !strings.Contains(r.log, "is empty") {
+			t.Errorf("%q: %+v", line, r)
+		}
+	}
+}
+
+func TestSimulatorSwitch(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for value, want := range map[string]string{
+		"false": envPublicKey, "FALSE": envPublicKey, "0": envPublicKey, "no": "use true or false", "off": "use true or false", "true": "simulated", "1": "simulated",
+	} {
+		if r := invoke(t, nil, "", "status", "-q", "--simulator="+value); (r.code == exitDone) != (want == "simulated") || strings.Count(r.log, want) != 1 {
+			t.Errorf("%s: got %+v, want %q once", value, r, want)
+		}
+	}
+	if files, err := os.ReadDir("."); err != nil || len(files) > 0 {
+		t.Errorf("files were written: %v, %v", files, err)
+	}
+}
+
+func TestIDsFromGitBash(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		id := strings.Fields(f.run("status -o name").out)[0]
+		for _, prefix := range []string{"C:/Program Files/Git", `d:\msys64`, "C:/Users/ann/scoop/apps/git/2.47.0"} {
+			if r := call(t.Context(), nil, "", append(f.args("plan"), prefix+id, "--subnet", prefix+f.s.defaults.subnet)...); r.code != exitDone {
+				t.Errorf("%s: %+v", prefix, r)
+			}
+		}
+	})
+}
+
+func TestWideIsATableEverywhere(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"version", "config list", "config profiles"} {
+		if r := invoke(t, nil, "", append(strings.Fields(line), "-o", "wide")...); r.code != exitDone || strings.Contains(r.out, "{") {
+			t.Errorf("%s: %+v", line, r)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+)
+
+func TestPlanAndPromptShowWhatIsApproved(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const flags = " orders --ip 10.0.0.77 --tag team=sales"
+		f := newFixture(t)
+		shown := map[string]string{"piped": f.run("plan" + flags).out, "terminal": f.screen("connect --dry-run" + flags), "JSON": f.run("plan -o json" + flags).out}
+		f.run("connect" + flags)
+		m, _, log := machineFor(nil, "n\n")
+		m.asks, m.width = true, 80
+		run(t.Context(), f.args("disconnect orders"), m)
+		shown["prompt"] = log.String()
+		for where, text := range shown {
+			for _, want := range []string{"cluster-1", "vnet/", "10.0.0.77", "team", "sales"} {
+				if !strings.Contains(text, want) {
+					t.Errorf("%s: %q is missing:\n%s", where, want, text)
+				}
+			}
+		}
+	})
+}

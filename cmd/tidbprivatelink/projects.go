@@ -1,0 +1,100 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// pageSize is the size of TiDB Cloud's largest page.
+const pageSize = 100
+
+// projectIDs returns the projects that the API key can see, and lists them once. If they cannot be
+// listed, it prints a warning and returns "", which selects the default project.
+func (s *session) projectIDs(ctx context.Context) []string {
+	if s.projects != nil {
+		return s.projects
+	}
+	for pager := s.tidb.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: pageSize}); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if err != nil {
+			if ctx.Err() == nil && !errors.Is(err, endpoint.ErrAuthentication) { // the next request reports these
+				s.warn("the result may cover only the default project, because the projects could not be listed: " + s.words.failure(err).Error)
+			}
+			s.projects = append(s.projects, "")
+			break
+		}
+		for _, project := range page.Projects {
+			s.projects = append(s.projects, project.ID)
+		}
+	}
+	if s.projects == nil {
+		s.projects = []string{""}
+	}
+	return s.projects
+}
+
+// inAllProjects joins the lists of all projects, without the entries whose key is repeated. A project
+// that the API key may not read is skipped with a warning, unless it can read none.
+func inAllProjects[T any](ctx context.Context, s *session, list func(ctx context.Context, project string) ([]T, error), key func(T) string) (all []T, err error) {
+	var readable []string
+	var denied []error
+	seen := map[string]bool{}
+	for _, project := range s.projectIDs(ctx) {
+		entries, err := list(ctx, project)
+		if errors.Is(err, endpoint.ErrPermission) {
+			denied = append(denied, err)
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		readable = append(readable, project)
+		for _, entry := range entries {
+			if !seen[key(entry)] {
+				seen[key(entry)], all = true, append(all, entry)
+			}
+		}
+	}
+	if len(readable) == 0 {
+		return nil, denied[0]
+	}
+	if s.projects = readable; len(denied) > 0 {
+		s.warn(fmt.Sprintf("skipped %d project(s) that the API key may not read: %s", len(denied), s.words.failure(denied[0]).Error))
+	}
+	return all, nil
+}
+
+// allClusters returns the clusters of all projects, and lists them once.
+func (s *session) allClusters(ctx context.Context) (_ []tidbcloud.Cluster, err error) {
+	if s.named == nil {
+		s.named, err = inAllProjects(ctx, s, s.clusters, func(c tidbcloud.Cluster) string { return c.ClusterID })
+	}
+	return s.named, err
+}
+
+// everywhere returns the connections of all clusters on Azure, in all projects.
+func (s *session) everywhere(ctx context.Context) ([]endpoint.Connection, error) {
+	return inAllProjects(ctx, s, s.projectConnections, func(c endpoint.Connection) string { return c.NodeGroup.String() + " " + c.ID + " " + c.EndpointID })
+}
+
+func (s *session) projectConnections(ctx context.Context, project string) (all []endpoint.Connection, err error) {
+	const every = "-" // as a cluster or node group ID
+	options := &tidbcloud.ListPrivateEndpointConnectionsOptions{ProjectID: project, CloudProvider: tidbcloud.CloudProviderAzure, PageSize: pageSize}
+	for pager := s.tidb.NewListPrivateEndpointConnectionsPager(every, every, options); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range page.PrivateEndpointConnections {
+			all = append(all, endpoint.Connection{
+				NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
+				Status: endpoint.Status(c.EndpointState), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
+			})
+		}
+	}
+	return all, nil
+}

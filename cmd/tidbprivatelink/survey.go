@@ -1,0 +1,179 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// surveyed is a connection that TiDB Cloud lists, together with Azure's view of its endpoint.
+type surveyed struct {
+	service  endpoint.ServiceSnapshot
+	endpoint endpoint.EndpointSnapshot
+	err      error // why Azure or the service could not be read
+}
+
+// state returns the endpoint's state. If a cloud could not be read, a status other than ACTIVE
+// still proves that the endpoint does not work.
+func (e surveyed) state() string {
+	switch status := e.endpoint.Connection.Status; {
+	case e.err == nil:
+		return stateAt(e.service, e.endpoint)
+	case status == "" || status == endpoint.StatusActive:
+		return stateUnknown
+	default:
+		return status.String()
+	}
+}
+
+// reason explains any state other than Active.
+func (e surveyed) reason(w words) string {
+	if e.err != nil {
+		return w.failure(e.err).Error
+	}
+	return reasonAt(e.service, e.endpoint)
+}
+
+// surveyConcurrency limits the concurrent requests to Azure.
+const surveyConcurrency = 16
+
+// survey reads what the verdict on each connection needs: the endpoint service, unless it is among
+// known, and the private endpoint. The results are in the order of the connections.
+func (s *session) survey(ctx context.Context, all []endpoint.Connection, known ...endpoint.ServiceSnapshot) []surveyed {
+	services, groups := map[endpoint.NodeGroupID]surveyed{}, map[string]groupListing{}
+	for _, service := range known {
+		services[service.NodeGroup] = surveyed{service: service}
+	}
+	results := make([]surveyed, len(all))
+	var running sync.WaitGroup
+	slots := make(chan struct{}, surveyConcurrency)
+	for i, c := range all {
+		if _, read := services[c.NodeGroup]; !read && c.NodeGroup != (endpoint.NodeGroupID{}) {
+			services[c.NodeGroup] = s.surveyService(ctx, c.NodeGroup)
+		}
+		result := &results[i]
+		*result = services[c.NodeGroup]
+		result.endpoint.Connection = c
+		if result.err == nil {
+			result.endpoint.ID, result.err = privatelink.ParsePrivateEndpointID(c.EndpointID)
+		}
+		if result.err != nil {
+			continue
+		}
+		id := result.endpoint.ID
+		key := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
+		if _, read := groups[key]; !read {
+			groups[key] = s.listGroup(ctx, id)
+		}
+		group := groups[key]
+		if result.err = group.err; group.err != nil {
+			continue
+		}
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			var azure privatelink.PrivateEndpoint
+			azure, result.err = s.completed(ctx, id, group.endpoints[strings.ToLower(id.Name)], c.Status == endpoint.StatusActive)
+			result.endpoint = withAzure(result.service, result.endpoint, azure)
+		})
+	}
+	running.Wait()
+	return results
+}
+
+func (s *session) surveyService(ctx context.Context, group endpoint.NodeGroupID) surveyed {
+	service, err := s.client.Service(ctx, group, nil)
+	if err != nil {
+		return surveyed{service: endpoint.ServiceSnapshot{NodeGroup: group}, err: err}
+	}
+	return surveyed{service: service.Snapshot()}
+}
+
+// groupListing is the list of a resource group's private endpoints.
+type groupListing struct {
+	endpoints map[string]privatelink.PrivateEndpoint // by lowercase name
+	err       error
+}
+
+// listGroup lists the resource group of id. A missing group or a denied list is not an error,
+// because each endpoint that is not listed is then read individually.
+func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointID) groupListing {
+	all, err := s.privateEndpoints(ctx, id.SubscriptionID, id.ResourceGroupName)
+	if err != nil && !absent(err) && !errors.Is(err, endpoint.ErrPermission) {
+		return groupListing{err: err}
+	}
+	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}}
+	for _, e := range all {
+		listing.endpoints[strings.ToLower(e.ID.Name)] = e
+	}
+	return listing
+}
+
+// privateEndpoints lists a resource group, or the whole subscription if group is "". With an
+// error, it returns the pages that it has read.
+func (s *session) privateEndpoints(ctx context.Context, subscription, group string) (all []privatelink.PrivateEndpoint, err error) {
+	for pager := s.azure.NewListPrivateEndpointsPager(subscription, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group}); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if err != nil {
+			return all, err
+		}
+		all = append(all, page.PrivateEndpoints...)
+	}
+	return all, nil
+}
+
+// completed adds what Azure's lists omit: endpoints that a narrow role cannot list, and most IP
+// addresses. It returns the zero value if the endpoint does not exist.
+func (s *session) completed(ctx context.Context, id privatelink.PrivateEndpointID, listed privatelink.PrivateEndpoint, needsAddress bool) (privatelink.PrivateEndpoint, error) {
+	if listed.ProvisioningState != "" {
+		if address, ok := s.addresses.Load(revisionOf(listed)); ok {
+			listed.PrivateIPAddress, needsAddress = address.(string), false
+		}
+		if !needsAddress || listed.PrivateIPAddress != "" {
+			return listed, nil
+		}
+	}
+	azure, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: !needsAddress})
+	if needsAddress && errors.Is(err, endpoint.ErrPermission) { // not every role may read the network interface
+		azure, err = s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	}
+	if absent(err) {
+		return privatelink.PrivateEndpoint{}, nil
+	}
+	if err == nil && needsAddress && azure.ETag != "" {
+		s.addresses.Store(revisionOf(azure), azure.PrivateIPAddress)
+	}
+	return azure, err
+}
+
+// revisionOf identifies an endpoint until its next change.
+func revisionOf(e privatelink.PrivateEndpoint) string {
+	return strings.ToLower(e.ID.String() + " " + e.NetworkInterfaceID + " " + e.ETag)
+}
+
+// absent reports whether an error proves that an Azure resource does not exist. A subscription is
+// also "not found" if it belongs to another tenant.
+func absent(err error) bool {
+	var response *azcore.ResponseError
+	return errors.Is(err, endpoint.ErrNotFound) && (!errors.As(err, &response) || response.ErrorCode != "SubscriptionNotFound")
+}
+
+// withAzure adds Azure's view to a snapshot. Of several connections, it uses the one to the service.
+func withAzure(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot, azure privatelink.PrivateEndpoint) endpoint.EndpointSnapshot {
+	e.Region, e.ProvisioningState, e.SubnetID = azure.Location, azure.ProvisioningState, azure.SubnetID
+	e.NetworkInterfaceID, e.PrivateIPAddress = azure.NetworkInterfaceID, azure.PrivateIPAddress
+	for _, connection := range slices.Backward(azure.Connections) {
+		e.ServiceID, e.ConnectionStatus = connection.ServiceID, connection.Status
+		if endpoint.Judge(endpoint.Spec{}, service, e).Described {
+			break
+		}
+	}
+	return e
+}

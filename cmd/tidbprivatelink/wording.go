@@ -1,0 +1,26 @@
+package main
+
+import (
+	"context"
+	"regexp"
+	"strings"
+)
+
+// apiMethod matches the method name with which package tidbcloud identifies a request, such as
+// "GetCluster".
+var apiMethod = regexp.MustCompile(`(^|[ (])(Get|List|Create|Delete|Validate)(Clusters?|Projects|NodeGroups?|PrivateLinkService|PrivateEndpointConnections?)[ :]`)
+
+// idParameter matches the name of a parameter of package tidbcloud, such as "nodeGroupID".
+var idParameter = regexp.MustCompile(`\b(cluster|nodeGroup|[pP]roject|connection)ID "`)
+
+var wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
+
+var contextErrors = strings.NewReplacer(context.DeadlineExceeded.Error(), "timed out", context.Canceled.Error(), "interrupted")
+
+// withoutGoNames rewrites the parts of a library message that only make sense to Go programmers.
+func withoutGoNames(text string) string {
+	split := func(name string) string { return wordStart.ReplaceAllString(name, "$1 $2") }
+	text = apiMethod.ReplaceAllStringFunc(text, func(name string) string { return strings.ToLower(split(name)) })
+	text = idParameter.ReplaceAllStringFunc(text, func(name string) string { return strings.Replace(strings.ToLower(split(name)), " id ", " ID ", 1) })
+	return contextErrors.Replace(text)
+}
