@@ -1,0 +1,99 @@
+package prune
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// ResourceGroup identifies an Azure resource group, or a whole subscription if Name is "".
+type ResourceGroup struct{ SubscriptionID, Name string }
+
+func groupOf(id privatelink.PrivateEndpointID) ResourceGroup {
+	return ResourceGroup{strings.ToLower(id.SubscriptionID), strings.ToLower(id.ResourceGroupName)}
+}
+
+// inventory contains private endpoints by key.
+type inventory map[string]privatelink.PrivateEndpoint
+
+func key(id privatelink.PrivateEndpointID) string { return strings.ToLower(id.String()) }
+
+func (v inventory) add(ctx context.Context, azure *privatelink.Client, id privatelink.PrivateEndpointID) error {
+	e, err := azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	if err == nil {
+		v[key(id)] = e
+	}
+	return err
+}
+
+func (v inventory) addAll(ctx context.Context, azure *privatelink.Client, group ResourceGroup) error {
+	pager := azure.NewListPrivateEndpointsPager(group.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group.Name})
+	for pager.More() {
+		page, err := pager.NextPage(ctx)
+		if err != nil {
+			return err
+		}
+		for _, e := range page.PrivateEndpoints {
+			v[key(e.ID)] = e
+		}
+	}
+	return nil
+}
+
+// inaccessible reports whether Azure hides a resource from the caller, as it does for the
+// subscriptions of other teams and tenants.
+func inaccessible(err error) bool {
+	return errors.Is(err, privatelink.ErrPermission) || errors.Is(err, privatelink.ErrAuthentication) || errors.Is(err, privatelink.ErrNotFound)
+}
+
+// registration is an endpoint that TiDB Cloud lists.
+type registration struct {
+	tidbcloud.PrivateEndpointConnection
+	id privatelink.PrivateEndpointID
+}
+
+// registrations lists the endpoints of all clusters. Without a project ID the API may cover only the
+// default project (described), so the projects of the given clusters are listed too if necessary.
+func (f Fleet) registrations(ctx context.Context, clusters []string) ([]registration, error) {
+	var all []registration
+	seen, projects := map[string]bool{}, []string{}
+	list := func(project string) error {
+		projects = append(projects, project)
+		options := &tidbcloud.ListPrivateEndpointConnectionsOptions{ProjectID: project, CloudProvider: tidbcloud.CloudProviderAzure, PageSize: 100}
+		earlier := maps.Clone(seen)
+		for pager := f.TiDB.NewListPrivateEndpointConnectionsPager("-", "-", options); pager.More(); {
+			page, err := pager.NextPage(ctx)
+			if err != nil {
+				return err
+			}
+			for _, c := range page.PrivateEndpointConnections {
+				if id, err := privatelink.ParsePrivateEndpointID(c.EndpointID); err == nil && !earlier[c.ClusterID] {
+					all, seen[c.ClusterID] = append(all, registration{c, id}), true
+				}
+			}
+		}
+		return nil
+	}
+	// A key that is limited to some projects may be denied the list of the default project.
+	if err := list(""); err != nil && !errors.Is(err, tidbcloud.ErrPermission) {
+		return nil, err
+	}
+	for _, id := range clusters {
+		if seen[id] {
+			continue
+		}
+		cluster, err := f.TiDB.GetCluster(ctx, id, nil)
+		if project := cluster.Labels["tidb.cloud/project"]; err == nil && !slices.Contains(projects, project) {
+			err = list(project)
+		}
+		if err != nil && !errors.Is(err, tidbcloud.ErrNotFound) {
+			return nil, err
+		}
+	}
+	return all, nil
+}

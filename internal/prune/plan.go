@@ -1,0 +1,194 @@
+package prune
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// Scope describes where a fleet is applied. Listed adds its own clusters and resource groups.
+type Scope struct {
+	// Listed are the endpoints in the fleet file. They are kept unless DeleteListed is set.
+	Listed       []endpoint.Spec
+	DeleteListed bool
+	// Cluster and ResourceGroup are the defaults of the fleet. They may be empty.
+	Cluster       string
+	ResourceGroup ResourceGroup
+	// AllClusters also deletes the fleet's endpoints at other clusters. Without it, a file that is
+	// applied to a staging cluster cannot delete what the same file created for production.
+	AllClusters bool
+}
+
+// Target is an endpoint that has a fleet's tag and is not to be kept.
+type Target struct {
+	// Spec describes this endpoint, but not a later one with the same name.
+	Spec endpoint.Spec
+	// Address is the IP address in TiDB Cloud, or "" if the endpoint is not registered.
+	Address string
+	// Err is the reason why the endpoint must not be deleted, or nil.
+	Err error
+}
+
+// ErrOtherCluster is the error of a Target whose cluster is outside the Scope.
+var ErrOtherCluster = errors.New("the endpoint has the fleet's tag, but the fleet file does not use its cluster")
+
+var errNoCluster = errors.New("the endpoint has the fleet's tag, but its " + ClusterTag + " tag is missing; restore the tag, or delete the endpoint with the disconnect command")
+
+// Plan is what pruning would delete, and what it would leave.
+type Plan struct {
+	// Targets are sorted by resource ID.
+	Targets []Target
+	// Kept is the number of listed endpoints that the fleet owns and keeps.
+	Kept int
+	// Adopted are the listed endpoints that DeleteListed leaves because the fleet did not create them.
+	Adopted []privatelink.PrivateEndpointID
+	// Orphans are registered with a cluster in scope but do not exist in Azure. An interrupted deletion
+	// leaves such a registration, and the tags that would prove its ownership are gone.
+	Orphans []privatelink.PrivateEndpointID
+	// Unsearched are the subscriptions that a cluster in scope uses but the caller cannot list entirely.
+	Unsearched []string
+}
+
+// Deletions returns the number of targets that would be deleted.
+func (p Plan) Deletions() (n int) {
+	for _, target := range p.Targets {
+		if target.Err == nil {
+			n++
+		}
+	}
+	return n
+}
+
+// Plan finds the endpoints that the fleet owns and no longer lists. It searches the subscriptions of
+// the scope and those in which TiDB Cloud lists an endpoint, and changes nothing.
+func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
+	listed, clusters, groups := map[string]bool{}, map[string]bool{}, map[ResourceGroup]need{}
+	for _, spec := range scope.Listed {
+		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = true, true, required
+	}
+	if scope.Cluster != "" {
+		clusters[scope.Cluster] = true
+	}
+	if g := scope.ResourceGroup; g.SubscriptionID != "" {
+		g = ResourceGroup{strings.ToLower(g.SubscriptionID), strings.ToLower(g.Name)}
+		groups[g] = max(groups[g], expected)
+		if len(scope.Listed) == 0 {
+			groups[g] = required
+		}
+	}
+	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)))
+	if err != nil {
+		return Plan{}, err
+	}
+	inScope := func(cluster string) bool { return scope.AllClusters || clusters[cluster] }
+	for _, r := range registrations {
+		need := optional
+		if inScope(r.ClusterID) {
+			need = expected
+		}
+		groups[groupOf(r.id)] = max(groups[groupOf(r.id)], need)
+	}
+	var plan Plan
+	found := inventory{}
+	if plan.Unsearched, err = f.search(ctx, found, groups); err != nil {
+		return Plan{}, err
+	}
+	addresses := map[string]string{}
+	for _, r := range registrations {
+		addresses[key(r.id)] = r.PrivateIPAddress
+		if _, ok := found[key(r.id)]; ok || !inScope(r.ClusterID) {
+			continue
+		}
+		// A list can lag behind, or omit what a narrow role may read.
+		switch err := found.add(ctx, f.Azure, r.id); {
+		case errors.Is(err, privatelink.ErrNotFound):
+			if lasting(r.EndpointState) && (scope.DeleteListed || !listed[key(r.id)]) {
+				plan.Orphans = append(plan.Orphans, r.id)
+			}
+		case err != nil && !inaccessible(err):
+			return Plan{}, err
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(found)) {
+		switch e := found[id]; {
+		case !f.owns(e):
+			if listed[id] && scope.DeleteListed {
+				plan.Adopted = append(plan.Adopted, e.ID)
+			}
+		case listed[id] && !scope.DeleteListed:
+			plan.Kept++
+		default:
+			target := Target{Spec: specOf(e), Address: addresses[id]}
+			if cluster := target.Spec.NodeGroup.Cluster; cluster == "" {
+				target.Err = errNoCluster
+			} else if !inScope(cluster) {
+				target.Err = ErrOtherCluster
+			}
+			plan.Targets = append(plan.Targets, target)
+		}
+	}
+	return plan, nil
+}
+
+// lasting reports whether a registration in this state stays until somebody deletes it.
+func lasting(state tidbcloud.EndpointState) bool {
+	return endpoint.Status(state) != endpoint.StatusDiscovered && endpoint.Status(state) != endpoint.StatusDeleting
+}
+
+// specOf returns a spec for deleting an endpoint. Azure gives each network interface a unique name, so
+// package endpoint leaves the endpoint alone if somebody re-creates it before it is deleted.
+func specOf(e privatelink.PrivateEndpoint) endpoint.Spec {
+	spec := endpoint.Spec{NodeGroup: nodeGroupOf(e), EndpointID: e.ID, SubnetID: e.SubnetID}
+	// The name that Azure generates for a long endpoint name can exceed the limit for a custom name.
+	const maxCustomName = 80
+	if name := path.Base(e.NetworkInterfaceID); e.NetworkInterfaceID != "" && len(name) <= maxCustomName {
+		spec.CustomNetworkInterfaceName = name
+	}
+	return spec
+}
+
+// need is how to treat a resource group that the caller cannot read.
+type need int
+
+const (
+	optional need = iota // skip it
+	expected             // report its subscription as unsearched
+	required             // fail
+)
+
+// search adds the endpoints in the subscriptions of the groups to found. If a subscription cannot be
+// listed, it lists the groups instead.
+func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceGroup]need) (unsearched []string, err error) {
+	subscriptions := map[string]error{}
+	for group, need := range groups {
+		denied, listed := subscriptions[group.SubscriptionID]
+		if !listed {
+			denied = found.addAll(ctx, f.Azure, ResourceGroup{SubscriptionID: group.SubscriptionID})
+			subscriptions[group.SubscriptionID] = denied
+		}
+		if denied == nil {
+			continue
+		}
+		if need != optional {
+			unsearched = append(unsearched, group.SubscriptionID)
+		}
+		err := denied
+		if errors.Is(denied, privatelink.ErrPermission) && group.Name != "" {
+			if err = found.addAll(ctx, f.Azure, group); errors.Is(err, privatelink.ErrNotFound) {
+				continue // the resource group was deleted
+			}
+		}
+		if err != nil && (need == required || !inaccessible(err)) {
+			return nil, err
+		}
+	}
+	slices.Sort(unsearched)
+	return slices.Compact(unsearched), nil
+}
