@@ -7,11 +7,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	enumspb "go.temporal.io/api/enums/v1"
 	"go.temporal.io/api/operatorservice/v1"
+	"go.temporal.io/api/serviceerror"
 	"go.temporal.io/api/workflowservice/v1"
 	"go.temporal.io/sdk/activity"
+	"go.temporal.io/sdk/client"
 )
 
 // searchAttributes are the custom search attributes of a namespace.
@@ -22,9 +25,11 @@ type searchAttributes struct {
 	ints []string
 }
 
+func attributeNames() []string { return []string{attributeReady, attributeWorking, attributeFailed} }
+
 // missing returns the workflow's attributes that the namespace lacks.
 func (s searchAttributes) missing() (names []string) {
-	for _, name := range []string{attributeReady, attributeWorking, attributeFailed} {
+	for _, name := range attributeNames() {
 		if s.types[name] != enumspb.INDEXED_VALUE_TYPE_INT {
 			names = append(names, name)
 		}
@@ -38,16 +43,25 @@ func namespaceAttributes(ctx context.Context) (all searchAttributes, err error) 
 	if connection == nil {
 		return all, errors.New("the worker has no Temporal client")
 	}
-	namespace := activity.GetInfo(ctx).Namespace
-	// With a SQL visibility store, only the operator service lists the attributes of a namespace.
-	reply, err := connection.OperatorService().ListSearchAttributes(ctx, &operatorservice.ListSearchAttributesRequest{Namespace: namespace})
-	if err == nil {
-		all.types = reply.GetCustomAttributes()
-	} else if reply, other := connection.GetSearchAttributes(ctx); other == nil {
-		all.types = reply.GetKeys()
-	} else {
-		return all, err
+	return readAttributes(ctx, connection, activity.GetInfo(ctx).Namespace)
+}
+
+// operatorTimeout leaves time for the queries if the operator service does not respond.
+const operatorTimeout = 3 * time.Second
+
+// readAttributes asks the operator service, which also reports types. Temporal Cloud has no such
+// service (reported), and other servers may deny it to workers, so queries are the fallback.
+func readAttributes(ctx context.Context, connection client.Client, namespace string) (all searchAttributes, err error) {
+	if cloudNamespace.MatchString(namespace) {
+		return queryAttributes(ctx, connection, namespace)
 	}
+	listing, cancel := context.WithTimeout(ctx, operatorTimeout)
+	defer cancel()
+	reply, err := connection.OperatorService().ListSearchAttributes(listing, &operatorservice.ListSearchAttributesRequest{Namespace: namespace})
+	if err != nil {
+		return queryAttributes(ctx, connection, namespace)
+	}
+	all.types = reply.GetCustomAttributes()
 	if len(all.missing()) == 0 {
 		return all, nil
 	}
@@ -61,6 +75,38 @@ func namespaceAttributes(ctx context.Context) (all searchAttributes, err error) 
 		}
 	}
 	slices.Sort(all.ints)
+	return all, nil
+}
+
+// queryAttributes finds the workflow's attributes by using them in a query, which the server
+// rejects as invalid if one does not exist (documented). If all exist, it sends one request.
+func queryAttributes(ctx context.Context, connection client.Client, namespace string) (searchAttributes, error) {
+	exist := func(names ...string) (bool, error) {
+		_, err := connection.CountWorkflow(ctx, &workflowservice.CountWorkflowExecutionsRequest{
+			Namespace: namespace, Query: strings.Join(names, " < 0 AND ") + " < 0", // matches no workflow
+		})
+		var invalid *serviceerror.InvalidArgument
+		if errors.As(err, &invalid) {
+			return false, nil
+		}
+		return err == nil, err
+	}
+	complete, err := exist(attributeNames()...)
+	if err != nil {
+		return searchAttributes{}, err
+	}
+	all := searchAttributes{types: map[string]enumspb.IndexedValueType{}}
+	for _, name := range attributeNames() {
+		found := complete
+		if !found {
+			if found, err = exist(name); err != nil {
+				return searchAttributes{}, err
+			}
+		}
+		if found {
+			all.types[name] = enumspb.INDEXED_VALUE_TYPE_INT
+		}
+	}
 	return all, nil
 }
 

@@ -252,7 +252,9 @@ func setPossible(fleet *endpoint.Fleet, specs []endpoint.Spec) (refused []Member
 }
 
 func refusedMember(spec endpoint.Spec, err error) Member {
-	return Member{EndpointID: spec.EndpointID, NodeGroup: spec.NodeGroup, Spec: spec, Error: err.Error()}
+	member := Member{EndpointID: spec.EndpointID, NodeGroup: spec.NodeGroup, Spec: spec}
+	member.setError(err)
+	return member
 }
 
 // MarshalJSON implements [json.Marshaler].

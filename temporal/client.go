@@ -20,6 +20,7 @@ import (
 //
 // A running workflow responds only through a worker, so pass a context with a deadline. After a
 // timeout, the error reports whether workers are missing, poll another task queue or are slow.
+// If the workflow rejects a call, the error matches a code and a sentinel of package endpoint.
 // Status and Members read a closed workflow from its history and need no worker.
 type Client struct {
 	temporal  client.Client

@@ -19,7 +19,7 @@ const (
 )
 
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.
-// It returns other errors unchanged.
+// It restores the code of a rejected Update, and returns other errors unchanged.
 func (c *Client) explain(ctx context.Context, key string, err error) error {
 	var (
 		notReady *serviceerror.WorkflowNotReady
@@ -28,11 +28,11 @@ func (c *Client) explain(ctx context.Context, key string, err error) error {
 	)
 	switch {
 	case errors.As(err, &notReady), errors.As(err, &failed):
-		return &endpoint.Error{Op: opContact, Resource: key, Found: "the workflow is stuck: " + err.Error(), Remedy: stuckRemedy, Err: err}
+		return &endpoint.Error{Op: opContact, Resource: key, Found: "the workflow is stuck: " + err.Error(), Remedy: stuckRemedy, Err: errors.Join(endpoint.CodeNotReady, err)}
 	case errors.As(err, &late), errors.Is(err, context.DeadlineExceeded):
 		return c.explainTimeout(ctx, key, err)
 	}
-	return err
+	return fromRejection(err)
 }
 
 // explainTimeout finds out whether workers are missing, poll another task queue, fail or are slow.
@@ -43,7 +43,7 @@ func (c *Client) explainTimeout(ctx context.Context, key string, err error) erro
 	if described, err := c.temporal.DescribeWorkflow(ctx, WorkflowID(key), ""); err == nil {
 		queue, tries = described.RawResponse.GetExecutionConfig().GetTaskQueue().GetName(), described.RawResponse.GetPendingWorkflowTask().GetAttempt()
 	}
-	explained := &endpoint.Error{Op: opContact, Resource: key, Err: err}
+	explained := &endpoint.Error{Op: opContact, Resource: key, Err: errors.Join(endpoint.CodeTimeout, err)}
 	polled, served, readErr := c.polled(ctx, queue)
 	switch {
 	case readErr != nil:

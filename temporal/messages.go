@@ -52,19 +52,19 @@ func (e *entity) listen(ctx workflow.Context) error {
 			e.set(specs, config)
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(ctx workflow.Context, specs []endpoint.Spec, config Config) error {
-			return errors.Join(e.checkSpecs(ctx, specs), e.wanted.changed(config).validate())
+			return rejection(errors.Join(e.checkSpecs(ctx, specs), e.wanted.changed(config).validate()))
 		}, Description: "Adds endpoints or changes their specs."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateRemove, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Remove: ids})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
-			return checkIDs(opRemove, ids)
+			return rejection(checkIDs(opRemove, ids))
 		}, Description: "Disconnects and deletes endpoints."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateRelease, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Release: ids})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
-			return e.checkRelease(ids)
+			return rejection(e.checkRelease(ids))
 		}, Description: "Stops managing endpoints and leaves them connected."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdatePause, func(ctx workflow.Context, pause *bool) error {
 			e.Paused = pause != nil && *pause // without it, histories of earlier releases go on
@@ -77,10 +77,10 @@ func (e *entity) listen(ctx workflow.Context) error {
 			return workflow.Await(ctx, func() bool { return !e.running || !e.Paused })
 		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, pause *bool) error {
 			if pause == nil {
-				return &endpoint.Error{
+				return rejection(&endpoint.Error{
 					Op: "pause fleet", Resource: e.config.Key, Found: "the Update has no argument",
 					Remedy: "pass true to pause, or false to resume", Err: endpoint.ErrInvalidArgument,
-				}
+				})
 			}
 			return nil
 		}, Description: "Pauses the fleet (true) or resumes it (false). Pausing returns when no step is running."}),
@@ -88,7 +88,7 @@ func (e *entity) listen(ctx workflow.Context) error {
 			e.accept(change{Look: ids, LookAll: len(ids) == 0})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
-			return checkIDs(opLookNow, ids)
+			return rejection(checkIDs(opLookNow, ids))
 		}, Description: "Checks the given endpoints now. An empty list checks all endpoints."}),
 		workflow.SetQueryHandlerWithOptions(ctx, QueryStatus, func() (Status, error) {
 			next := e.due()

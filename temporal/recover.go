@@ -49,7 +49,7 @@ func (c *Client) closed(ctx context.Context, key string) (*closedRun, error) {
 			return &closedRun{e, ended}, nil
 		}
 		if run, err = c.runBefore(ctx, run); err != nil {
-			return nil, &endpoint.Error{Op: opRecover, Resource: key, Found: "cannot list its runs: " + err.Error(), Remedy: "try again", Err: err}
+			return nil, &endpoint.Error{Op: opRecover, Resource: key, Found: "cannot list its runs: " + err.Error(), Remedy: "try again", Err: errors.Join(endpoint.CodeUnavailable, err)}
 		}
 	}
 	return &closedRun{newEntity(Input{Config: Config{Key: key}}), ended}, nil

@@ -2,7 +2,6 @@ package temporal
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -136,6 +135,10 @@ type Member struct {
 	// MaxReplacements.
 	Error    string `json:",omitempty"`
 	Unusable bool   `json:",omitempty"`
+	// Code is the error's code, and Sentinels names the sentinels of package endpoint that it
+	// matches, such as "Temporary". In Go, use [Member.Err] with errors.Is.
+	Code      endpoint.Code `json:",omitempty"`
+	Sentinels []string      `json:",omitempty"`
 	// PrivateIPAddress, Host and Port are what programs connect to, once Ready.
 	PrivateIPAddress string `json:",omitempty"`
 	Host             string `json:",omitempty"`
@@ -149,7 +152,7 @@ func newMember(m endpoint.FleetMember) Member {
 		PrivateIPAddress: m.Endpoint.PrivateIPAddress, Host: m.Endpoint.Connection.Host, Port: m.Endpoint.Connection.Port,
 	}
 	if m.Err != nil {
-		member.Error, member.Unusable = m.Err.Error(), errors.Is(m.Err, endpoint.ErrUnusable)
+		member.setError(m.Err)
 	}
 	return member
 }
