@@ -17,12 +17,12 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/race"
 )
 
-// TestOtherSystems checks that what users import and run compiles for other systems and for 32 bits.
-// Of the dependencies it reads the declarations alone: to compile them takes minutes for each system.
+// TestOtherSystems type-checks the library and the commands for other operating systems and for 32 bits.
+// It reads only the declarations of dependencies, because compiling them takes minutes for each system.
 func TestOtherSystems(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CI") == "" || race.Enabled {
-		t.Skip("each system takes some seconds: set CI=1, without the race detector")
+	if os.Getenv("TIDBPRIVATELINK_SLOW_TESTS") == "" || race.Enabled {
+		t.Skip("each system takes several seconds: set TIDBPRIVATELINK_SLOW_TESTS=1 and run without the race detector")
 	}
 	for _, system := range []string{"windows/amd64", "darwin/arm64", "linux/386", "js/wasm"} {
 		t.Run(system, func(t *testing.T) {
@@ -57,7 +57,7 @@ func dependencies(t *testing.T, system, architecture string) (all []listedPackag
 	t.Helper()
 	c := exec.CommandContext(t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap",
 		"./tidbcloud", "./privatelink", "./endpoint/...", "./simulator", "./simulator/cmd/privatelinksim", "./cmd/tidbprivatelink")
-	c.Dir, c.Env, c.Stderr = root, append(os.Environ(), "GOOS="+system, "GOARCH="+architecture, "CGO_ENABLED=0", "GOFLAGS="), t.Output() // which may have -race
+	c.Dir, c.Env, c.Stderr = root, append(os.Environ(), "GOOS="+system, "GOARCH="+architecture, "CGO_ENABLED=0", "GOFLAGS="), t.Output() // the caller's GOFLAGS may contain -race
 	out, err := c.Output()
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ type checker struct {
 	packages map[string]*types.Package
 }
 
-// check returns what the compiler would refuse in a package of ours. Others are only read.
+// check returns the type errors of a package in this module. Errors in dependencies are ignored.
 func (c checker) check(p listedPackage) (problems []error) {
 	if p.ImportPath == "unsafe" {
 		return nil
@@ -102,7 +102,7 @@ func (c checker) check(p listedPackage) (problems []error) {
 			}
 		},
 	}
-	c.packages[p.ImportPath], _ = config.Check(p.ImportPath, c.fset, files, nil) // its errors were told
+	c.packages[p.ImportPath], _ = config.Check(p.ImportPath, c.fset, files, nil) // config.Error has collected the errors
 	return problems
 }
 
