@@ -1,0 +1,39 @@
+# Publishes the archives and the container image for a tag that make release created.
+name: release
+
+on:
+  push:
+    tags: ["v*"] # does not match the tags of nested modules, such as temporal/v0.1.0
+
+permissions:
+  contents: write
+  packages: write
+
+jobs:
+  release:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false # published binaries are built from source only
+      - run: .ci/notes "$GITHUB_REF_NAME" >"$RUNNER_TEMP/notes.md"
+      - run: go test ./...
+      - uses: docker/setup-buildx-action@v3
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ secrets.GITHUB_TOKEN }}
+      - uses: goreleaser/goreleaser-action@v6
+        with:
+          version: v2.11.2 # the version that .ci/run tests
+          args: release --clean --timeout 60m --release-notes ${{ runner.temp }}/notes.md
+        env:
+          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
