@@ -1,15 +1,16 @@
-# privatelinksim by itself: the server that simulates Azure and TiDB Cloud, for other containers.
-# It writes its certificate and its environment to /shared. See docs/containers.md.
+# The simulator server, for use by other containers. It writes its CA certificate and environment
+# variables to /shared. See docs/containers.md.
+# Releases replace the build stage with a prebuilt /privatelinksim. See .goreleaser.yaml.
 FROM --platform=$BUILDPLATFORM golang:1.26 AS build
 WORKDIR /src
 COPY . .
 ARG TARGETOS TARGETARCH
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -trimpath -ldflags="-s -w" -o /out/privatelinksim ./simulator/cmd/privatelinksim
+    CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -trimpath -ldflags="-s -w" -o /privatelinksim ./simulator/cmd/privatelinksim
 
 FROM scratch
-COPY --from=build /out/privatelinksim /privatelinksim
-# Each is a flag of privatelinksim. Others are set in the same way, such as PRIVATELINKSIM_LATENCY.
+COPY --from=build /privatelinksim /privatelinksim
+# Each variable sets a flag of privatelinksim. Other flags have variables too, such as PRIVATELINKSIM_LATENCY.
 ENV PRIVATELINKSIM_LISTEN=0.0.0.0:8443 \
     PRIVATELINKSIM_INSECURE_EXPOSE=true \
     PRIVATELINKSIM_NAME=simulator \
