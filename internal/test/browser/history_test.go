@@ -13,7 +13,7 @@ import (
 func TestHistoryExplainsTheVerdict(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.agent = "tidbprivatelink-cli azsdk-go-armnetwork/v7.0.0"
+	w.agent = "tidbprivatelink azsdk-go-armnetwork/v7.0.0"
 	paused, deleted := w.sim.AddCluster(simulator.Cluster{DisplayName: "reports"}), w.sim.AddCluster(simulator.Cluster{})
 	for _, name := range []string{"rejected", "gone", "replaced"} {
 		w.connect(name, w.cluster, "")

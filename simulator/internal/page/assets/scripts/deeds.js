@@ -15,12 +15,12 @@ import { commandDeed } from './commands.js';
  */
 
 /** callers maps the journal's caller names to display names. @type {Record<string, string>} */
-const callers = { page: 'Web UI', 'tidbprivatelink-cli': 'tidbprivatelink', 'back door': 'Go code', client: 'A client', '': 'Unknown client' };
+const callers = { page: 'Web UI', 'back door': 'Go code', client: 'A client', '': 'Unknown client' };
 /** @param {string | undefined} caller */
 export const callerName = (caller = '') => callers[caller] ?? caller;
 
 /** @param {string | undefined} caller */
-const iconOf = (caller = '') => caller === 'page' ? 'page' : caller === 'Terraform' ? 'layers' : /CLI|Power|curl/i.test(caller) ? 'cli' : 'code';
+const iconOf = (caller = '') => caller === 'page' ? 'page' : caller === 'Terraform' ? 'layers' : /CLI|Power|curl|tidbprivatelink/.test(caller) ? 'cli' : 'code';
 
 /** past has the past tense of the verbs that did cannot derive. */
 const past = /** @type {Record<string, string>} */ ({ read: 'read', 'sign in': 'signed in', verify: 'verified' });
