@@ -17,22 +17,11 @@ type auditedEndpoint struct {
 	findings []endpoint.Finding
 }
 
-// safe returns the clouds in which the endpoint is safe to delete.
-func (e auditedEndpoint) safe() (clouds []string) {
-	for _, f := range e.findings {
-		for _, cloud := range originsOf(f) {
-			if !slices.Contains(clouds, cloud) {
-				clouds = append(clouds, cloud)
-			}
-		}
-	}
-	return clouds
-}
-
 // disposable reports whether everything with the endpoint's ID can be deleted. The ID of an
 // orphaned registration may now belong to a working endpoint of another service.
 func (e auditedEndpoint) disposable() bool {
-	return len(e.safe()) > 0 && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.state)
+	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool { return len(f.SafeToDelete) > 0 })
+	return safe && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.state)
 }
 
 // auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state as "status"
@@ -67,12 +56,12 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 	}
 	short := shortNames(ids)
 	var notes explanations
+	rows := [][]string{{"ENDPOINT", "STATE", "FINDING", "SAFE TO DELETE"}}
 	for _, e := range endpoints {
-		var kinds []string
 		fix := e.findings[0]
 		for _, f := range e.findings {
 			command := m.command(f, e.disposable())
-			kinds = append(kinds, string(f.Kind))
+			rows = append(rows, []string{short[e.id], e.state, string(f.Kind), strings.Join(originsOf(f), ", ")})
 			view.Findings = append(view.Findings, viewFinding(f, e.state, command))
 			d.cells = append(d.cells, []string{f.EndpointID, e.state, string(f.Kind), strings.Join(originsOf(f), ","), command})
 			if f.Kind != endpoint.FindingKindNotRegistered && len(f.SafeToDelete) > 0 {
@@ -82,11 +71,9 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 				notes.add(short[e.id], f.Found+"; "+f.Remedy)
 			}
 		}
-		if d.rows == nil {
-			d.rows = [][]string{{"ENDPOINT", "STATE", "FINDING", "SAFE TO DELETE"}}
+		if e.state != stateActive { // no command can tell which working duplicate is in use
+			commands = append(commands, "  "+m.command(fix, e.disposable()))
 		}
-		d.rows = append(d.rows, []string{short[e.id], e.state, strings.Join(kinds, ", "), strings.Join(e.safe(), ", ")})
-		commands = append(commands, "  "+m.command(fix, e.disposable()))
 		if e.disposable() && !slices.Contains(d.names, e.id) {
 			d.names = append(d.names, e.id)
 		}
@@ -97,7 +84,10 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 		}
 	}
 	if len(endpoints) > 0 {
-		d.notes = slices.Concat([]string{""}, duplicateNotes(audit.Findings), notes.lines(), []string{"", "Suggested commands:"}, commands)
+		d.rows, d.notes = rows, slices.Concat([]string{""}, duplicateNotes(audit.Findings), notes.lines())
+	}
+	if len(commands) > 0 {
+		d.notes = slices.Concat(d.notes, []string{"", "Suggested commands:"}, commands)
 	}
 	d.data = view
 	return d

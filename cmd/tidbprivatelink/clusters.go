@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -141,18 +142,31 @@ func (s *session) identify(ctx context.Context, n *names) (err error) {
 	return err
 }
 
-// cluster returns a cluster as the command first read it, or the zero value if it cannot be read.
-// Use it only for names and warnings.
+// cluster returns a cluster from a list that the command has read, or else reads it by ID.
 func (s *session) cluster(ctx context.Context, id string) tidbcloud.Cluster {
-	for _, c := range slices.Concat(s.described, s.inDefaultProject, s.named) {
-		if c.ClusterID == id {
-			return c
+	for _, listed := range [][]tidbcloud.Cluster{s.inDefaultProject, s.named} {
+		if i := slices.IndexFunc(listed, func(c tidbcloud.Cluster) bool { return c.ClusterID == id }); i >= 0 {
+			return listed[i]
 		}
 	}
-	cluster, _ := s.tidb.GetCluster(ctx, id, nil)
-	cluster.ClusterID = id
-	s.described = append(s.described, cluster)
-	return cluster
+	return s.readCluster(ctx, id)
+}
+
+// readCluster reads a cluster once. It returns the zero value on an error, so use it only for names
+// and warnings.
+func (s *session) readCluster(ctx context.Context, id string) tidbcloud.Cluster {
+	if _, read := s.described[id]; !read {
+		s.described[id], _ = s.tidb.GetCluster(ctx, id, nil)
+	}
+	return s.described[id]
+}
+
+// connectedService returns the service of an endpoint that Connect has returned, with the state of
+// its cluster. Connect succeeds for a connected endpoint even if the cluster is paused.
+func (s *session) connectedService(ctx context.Context, group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.ServiceSnapshot {
+	service := targetOf(group, e)
+	service.ClusterState = s.readCluster(ctx, group.Cluster).State
+	return service
 }
 
 // clusterName returns the name of a cluster, or "" if it cannot be read.

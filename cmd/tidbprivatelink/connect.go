@@ -51,11 +51,14 @@ command prints a warning, or applies them if you pass --update-tags.`,
 			if err != nil {
 				return nil, err
 			}
-			d := endpointDocument(targetOf(spec.NodeGroup, ep.Snapshot()), ep.Snapshot())
-			if s.progress.otherTags != "" {
-				d.warnings = []string{s.progress.otherTags + "; to apply the tags, add --update-tags"}
+			service := s.connectedService(ctx, spec.NodeGroup, ep.Snapshot())
+			d := endpointDocument(service, ep.Snapshot())
+			if d.warnings = outageWarning(service, ep.Snapshot()); d.warnings == nil {
+				d.next = a.opening(ctx, ep)
 			}
-			d.next = a.opening(ctx, ep)
+			if s.progress.otherTags != "" {
+				d.warnings = append(d.warnings, s.progress.otherTags+"; to apply the tags, add --update-tags")
+			}
 			return d, nil
 		},
 	})

@@ -104,16 +104,13 @@ because command-line arguments are visible in the process list.`,
 			if err != nil {
 				return nil, err
 			}
-			if reason := reasonAt(service, ep.Snapshot()); reason != "" {
-				a.warn("connections through this endpoint will fail: " + reason)
-			}
 			if !a.quiet {
 				s.progress.stop()
 				fmt.Fprint(a.log, a.connectionNotes(ctx, format, ep.Snapshot().Connection.Host, f.ca))
 			}
 			at := ep.Snapshot().Connection
 			view := stringView{slug(format), text, at.Host, at.Port, cmp.Or(f.user, "root"), cmp.Or(f.database, "test"), tlsView{at.Host, cmp.Or(f.ca, "ca.pem")}}
-			return &document{data: view, table: func(w io.Writer) { fmt.Fprintln(w, text) }, cells: [][]string{{text}}, names: []string{ep.Snapshot().ID.String()}, whole: true}, nil
+			return &document{data: view, table: func(w io.Writer) { fmt.Fprintln(w, text) }, cells: [][]string{{text}}, names: []string{ep.Snapshot().ID.String()}, whole: true, warnings: outageWarning(service, ep.Snapshot())}, nil
 		},
 	})
 	complete(c, "format", slugs())

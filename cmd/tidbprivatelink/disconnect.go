@@ -102,7 +102,7 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
-	return disconnectDocument(disconnectView{id, deleted || len(found.namesakes) == 0, deleted}, id), nil
+	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
 }
 
 func disconnectDocument(view disconnectView, subject string) *document {

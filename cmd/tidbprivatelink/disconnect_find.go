@@ -16,19 +16,14 @@ import (
 type deletion struct {
 	// spec has no endpoint ID if the argument is a name that matches nothing in any resource group.
 	spec endpoint.Spec
-	// namesakes are the cluster's endpoints with this name in other resource groups. They are set
-	// only if the selected resource group has no such endpoint.
-	namesakes []string
-	warnings  []string
+	// inDoubt means that the selected resource group has no endpoint with this name, but another does.
+	inDoubt  bool
+	warnings []string
 }
 
 // findDeletion resolves the argument of disconnect. A name that matches nothing is not an error,
 // so that the command can be repeated.
 func (n names) findDeletion(ctx context.Context, s *session, w wish, text string) (d deletion, err error) {
-	if !nameAlone(text) {
-		d.spec, err = n.find(ctx, s, w, text)
-		return d, err
-	}
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	switch {
@@ -51,13 +46,22 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	if err != nil || len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
 		return d, err
 	}
-	problem := fmt.Sprintf("resource group %s has no endpoint named %s, but the cluster is connected to %s", id.ResourceGroupName, id.Name, strings.Join(found, " and "))
-	const remedy = "to delete that endpoint, pass its resource ID"
-	if n.resourceGroup == "" { // the group is only a default, so the user may well mean the other endpoint
-		return d, &endpoint.Error{Op: "find endpoint", Found: problem, Remedy: remedy + ". To delete only in the group that was searched, add --resource-group " + quoted(id.ResourceGroupName), Err: endpoint.ErrMismatch}
+	elsewhere := inAnotherGroup(id, found)
+	if nameAlone(text) && n.resourceGroup == "" { // the group is only a default, so the user may mean the other endpoint
+		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm the group that was searched"
+		return d, elsewhere
 	}
-	d.namesakes, d.warnings = found, []string{problem + "; " + remedy}
+	d.inDoubt, d.warnings = nameAlone(text), []string{elsewhere.Found + "; " + elsewhere.Remedy}
 	return d, nil
+}
+
+// inAnotherGroup returns the error for a missing endpoint whose name the cluster has in other
+// resource groups.
+func inAnotherGroup(id privatelink.PrivateEndpointID, others []string) *endpoint.Error {
+	return &endpoint.Error{
+		Op: "find endpoint", Found: fmt.Sprintf("resource group %s has no endpoint named %s, but the cluster has %s", id.ResourceGroupName, id.Name, strings.Join(others, " and ")),
+		Remedy: "pass the resource ID if you meant the other endpoint", Err: endpoint.ErrNotFound,
+	}
 }
 
 // searchDeletion finds an endpoint whose resource group is not known. id has the name, and possibly

@@ -111,8 +111,8 @@ func TestDisconnectInTheWrongResourceGroup(t *testing.T) {
 		f := newFixture(t)
 		f.sim.AddResourceGroup("apps", "eastus2")
 		id := f.connect(names{resourceGroup: "apps"}, "orders")
-		for _, mode := range []string{"--dry-run", "--yes"} {
-			if r := f.run("disconnect orders " + mode); r.code != exitFailed || r.out != "" || !strings.Contains(r.log, id) {
+		for _, mode := range []string{"disconnect --dry-run", "disconnect --yes", "status"} {
+			if r := f.run(mode + " orders"); r.code != exitFailed || r.out != "" || !strings.Contains(r.log, id) {
 				t.Errorf("%s in the default group: %+v", mode, r)
 			}
 		}

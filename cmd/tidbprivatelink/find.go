@@ -86,6 +86,11 @@ func (n names) existing(ctx context.Context, s *session, text string) (*endpoint
 		return nil, endpoint.ServiceSnapshot{}, err
 	}
 	ep, err := service.Endpoint(ctx, spec.EndpointID.String(), nil)
+	if errors.Is(err, endpoint.ErrNotFound) {
+		if others, _, _ := s.endpointsNamed(ctx, spec, spec.EndpointID); len(others) > 0 && !strings.EqualFold(others[0], spec.EndpointID.String()) {
+			err = inAnotherGroup(spec.EndpointID, others)
+		}
+	}
 	return ep, service.Snapshot(), err
 }
 

@@ -103,5 +103,5 @@ func (s *session) reportedState(ctx context.Context, r endpoint.Report) (state, 
 	if e.service.ClusterState == "" && e.state() == stateActive {
 		e.service.ClusterState = s.cluster(ctx, r.Service.NodeGroup.Cluster).State
 	}
-	return e.state(), e.reason(s.words)
+	return e.state(), e.reason()
 }

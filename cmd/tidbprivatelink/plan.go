@@ -47,6 +47,9 @@ func (s *session) planConnect(ctx context.Context, spec endpoint.Spec) (*documen
 	if err != nil {
 		return nil, err
 	}
+	if len(p.Actions) == 0 {
+		p.Warnings = append(p.Warnings, outageWarning(p.Service, p.Endpoint)...)
+	}
 	target := s.target(ctx, spec, p)
 	d, err := planDocument(p, target)
 	if !maps.Equal(target.Tags, mergedTags(target.Tags, spec.Tags)) {

@@ -26,3 +26,16 @@ func TestPlanAndPromptShowWhatIsApproved(t *testing.T) {
 		}
 	})
 }
+
+func TestConnectedEndpointOfAPausedCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		f.pause()
+		for _, command := range []string{"plan", "connect", "connection-string"} {
+			if r := f.run(command + " connected -q -o json"); r.code != exitDone || !strings.Contains(r.out+r.log, "cannot connect: the cluster is PAUSED") || strings.Contains(r.out, `"state": "Active"`) {
+				t.Errorf("%s: %+v", command, r)
+			}
+		}
+	})
+}

@@ -26,6 +26,7 @@ type profileDocument struct {
 	root     yaml.Node
 	preamble string // the comments of a file without profiles, which the parser drops
 	crlf     bool
+	more     bool // the file has more YAML documents, which are ignored
 	profiles profiles
 }
 
@@ -73,9 +74,12 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := yaml.Unmarshal(text, &doc.root); err != nil {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	if err := decoder.Decode(&doc.root); err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
 	}
+	var next any
+	doc.more = !errors.Is(decoder.Decode(&next), io.EOF) && next != nil
 	if len(doc.root.Content) == 0 || doc.root.Content[0].ShortTag() == "!!null" {
 		for line := range strings.Lines(string(text)) {
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, "#") {
@@ -200,6 +204,9 @@ func changeSetting(file, profile, key, value string) error {
 	doc, err := readProfileDocument(file)
 	if err != nil {
 		return err
+	}
+	if doc.more {
+		return misused("cannot change %s because it contains more than one YAML document; remove the --- lines between the profiles", file)
 	}
 	if _, present := doc.profiles[profile][key]; value != "" {
 		doc.set(profile, key, value)

@@ -85,6 +85,14 @@ func TestProblemsInProfiles(t *testing.T) {
 	}
 }
 
+func TestConfigKeepsFurtherDocuments(t *testing.T) {
+	t.Parallel()
+	file := writeProfiles(t, "default: {cluster: a}\n---\nstaging: {cluster: b}\n")
+	if r := withProfiles(t, file, "config set cluster c"); r.code != exitUsage || withProfiles(t, file, "config get cluster").out != "a\n" {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestHomeThatIsNotADirectory(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(writeProfiles(t, ""), ".config", "profiles.yaml") // like HOME=/dev/null

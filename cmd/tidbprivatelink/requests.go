@@ -92,6 +92,6 @@ func redacted(u *url.URL) string {
 			query.Set(key, "REDACTED")
 		}
 	}
-	shown.User, shown.RawQuery = nil, query.Encode()
+	shown.User, shown.RawQuery, shown.ForceQuery = nil, query.Encode(), false
 	return shown.String()
 }

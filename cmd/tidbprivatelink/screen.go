@@ -15,13 +15,13 @@ import (
 // output has full IDs in stable columns that scripts can rely on.
 
 // narrowest is the minimum width of a truncated column.
-const narrowest = 8
+const narrowest = 14
 
 // narrowestScreen is the minimum terminal width that output is formatted for.
 const narrowestScreen = 20
 
 // wholeColumns are never truncated, because people type or compare their values.
-var wholeColumns = []string{"ENDPOINT", "NAME", "CLUSTER", "PROFILE", "SETTING", "ID", "STATE", "STATUS", "ADDRESS", "property"}
+var wholeColumns = []string{"ENDPOINT", "NAME", "CLUSTER", "PROFILE", "SETTING", "ID", "STATE", "STATUS", "ADDRESS", "FINDING", "property"}
 
 // optionalColumns are dropped, in this order, if a table does not fit otherwise.
 var optionalColumns = []string{"HOST", "ADDRESS"}
@@ -74,13 +74,16 @@ func fitted(rows [][]string, width int, colors bool) string {
 			if widths[i] == 0 {
 				continue
 			}
-			room := widths[i]
-			for j, other := range row { // equal values must look equal
-				if other == cell && widths[j] > 0 && !slices.Contains(wholeColumns, rows[0][i]) {
+			room, peers := widths[i], []string(nil)
+			for j, other := range row {
+				if widths[j] == 0 || slices.Contains(wholeColumns, rows[0][i]) || slices.Contains(wholeColumns, rows[0][j]) {
+					continue
+				}
+				if peers = append(peers, other); other == cell { // equal values must look equal
 					room = min(room, widths[j])
 				}
 			}
-			cell = cutApart(cell, row, room)
+			cell = cutApart(cell, peers, room)
 			gap := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell)+2)
 			if colors && n > 0 && i == state {
 				cell = colored(cell)
@@ -110,16 +113,16 @@ func cut(text string, n int) string {
 	return string([]rune(text)[:n-1]) + "…"
 }
 
-// cutApart truncates a cell like cut. If the cell would then look like another value in its row, it
-// shows the part in which they differ instead.
-func cutApart(cell string, row []string, n int) string {
+// cutApart truncates a cell like cut. If the cell would then look like one of its peers, it shows
+// the part in which they differ instead.
+func cutApart(cell string, peers []string, n int) string {
 	text := []rune(cell)
-	for _, other := range row {
+	for _, other := range peers {
 		same, theirs := 0, []rune(other)
 		for same < min(len(text), len(theirs)) && text[same] == theirs[same] {
 			same++
 		}
-		if other != cell && len(text) > n && same >= n-narrowest/2 {
+		if other != cell && len(text) > n && same >= n-1 {
 			return "…" + cut(string(text[min(same-1, len(text)-n+1):]), n-1)
 		}
 	}

@@ -25,7 +25,7 @@ type session struct {
 	inDefaultProject []tidbcloud.Cluster
 	projects         []string
 	warn             func(text string)
-	described        []tidbcloud.Cluster // those that have been read by ID
+	described        map[string]tidbcloud.Cluster // those that have been read by ID
 	// addresses maps a revision of a private endpoint to its IP address, which is costly to read.
 	addresses *sync.Map
 	// inspect is how Inspect looks from the machine: its zero value is this one.
@@ -67,6 +67,7 @@ func (a *app) open(ctx context.Context, named func(defaults) error) (*session, e
 func (a *app) connectTo(p parts) (*session, error) {
 	s := p.session
 	s.progress, s.addresses, s.warn = a.newProgress(p.now), &sync.Map{}, a.warn
+	s.described = map[string]tidbcloud.Cluster{}
 	a.progress, p.options = s.progress, a.observed(p.options)
 	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.progress.watching(cloudAzure, p.options)}})
 	if err != nil {

@@ -80,7 +80,7 @@ func reasonAt(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) str
 }
 
 // targetOf returns the service that an endpoint targets, for callers that have not read the
-// service. Use it only if the library has checked the target and the cluster, as Connect does.
+// service. Use it only if the library has checked the target, as Connect does.
 func targetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.ServiceSnapshot {
 	return endpoint.ServiceSnapshot{NodeGroup: group, ResourceID: e.ServiceID}
 }
@@ -88,4 +88,13 @@ func targetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.
 // stateOf returns the state of an endpoint that Connect has returned.
 func stateOf(e endpoint.EndpointSnapshot) string {
 	return stateAt(targetOf(e.Connection.NodeGroup, e), e)
+}
+
+// outageWarning returns a warning if an endpoint that needs no further step does not work, as when
+// its cluster is paused.
+func outageWarning(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) []string {
+	if reason := reasonAt(service, e); reason != "" {
+		return []string{"applications cannot connect: " + reason}
+	}
+	return nil
 }

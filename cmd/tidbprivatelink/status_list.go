@@ -28,7 +28,7 @@ func (s *session) listDocument(ctx context.Context, all []surveyed, options list
 		c := e.endpoint.Connection
 		view.Endpoints = append(view.Endpoints, listedView{
 			ID: c.EndpointID, State: e.state(), Status: string(c.Status), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
-			Cluster: c.NodeGroup.Cluster, NodeGroup: c.NodeGroup.ID, ClusterName: s.clusterName(ctx, c.NodeGroup.Cluster), Reason: e.reason(s.words),
+			Cluster: c.NodeGroup.Cluster, NodeGroup: c.NodeGroup.ID, ClusterName: s.clusterName(ctx, c.NodeGroup.Cluster), Reason: e.reason(),
 		})
 	}
 	slices.SortStableFunc(view.Endpoints, func(a, b listedView) int {

@@ -251,6 +251,10 @@ func TestTruncatedCellsStayDifferent(t *testing.T) {
 			t.Errorf("the cells are %q", cells)
 		}
 	}
+	name := strings.Repeat("n", 30)
+	if table := fitted([][]string{{"ENDPOINT", "HOST"}, {name, name + ".example.com"}}, 50, false); !strings.Contains(table, name+"  nnn") {
+		t.Errorf("a host name that starts with the endpoint's name loses its start:\n%s", table)
+	}
 }
 
 func TestWatchEndsOnlyOnRequest(t *testing.T) {

@@ -33,10 +33,11 @@ func (e surveyed) state() string {
 	}
 }
 
-// reason explains any state other than Active.
-func (e surveyed) reason(w words) string {
+// reason explains any state other than Active. It omits the text of an error, whose request ID would
+// make --watch see a change in every poll.
+func (e surveyed) reason() string {
 	if e.err != nil {
-		return w.failure(e.err).Error
+		return "the endpoint could not be checked (error code " + string(errorCode(e.err)) + ")"
 	}
 	return reasonAt(e.service, e.endpoint)
 }
