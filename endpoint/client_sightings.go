@@ -12,6 +12,7 @@ type sightings struct {
 	first map[sighting]time.Time
 	// pairings contains what earlier calls of this client learned, by registration ID.
 	pairings map[string]pairing
+	removals unfinishedRemovals
 }
 
 // remember stores a pairing for later calls.

@@ -23,6 +23,8 @@ type ConnectOptions struct {
 //  4. It waits until a registration that is being deleted is gone.
 //  5. It accepts the endpoint unless the endpoint is registered.
 //  6. It waits until the endpoint is ACTIVE.
+//  7. It updates tags that differ if [Spec].UpdateTags is set, and otherwise reports them
+//     in an event with [StepTags].
 //
 // An endpoint that cannot be repaired gives an error that matches [ErrUnusable], or is
 // replaced as often as [Spec].MaxReplacements allows. Neither happens because of one
@@ -36,7 +38,9 @@ type ConnectOptions struct {
 //
 // [Client.Plan] says beforehand what Connect would do. [Client.Reconcile] leaves the
 // waiting to the caller.
-func (c *Client) Connect(ctx context.Context, spec Spec, _ *ConnectOptions) (*Endpoint, error) {
+func (c *Client) Connect(ctx context.Context, spec Spec, _ *ConnectOptions) (_ *Endpoint, err error) {
+	ctx, end := c.startSpan(ctx, "Client.Connect")
+	defer end(&err)
 	run, err := c.begin(spec)
 	if err != nil {
 		return nil, err

@@ -65,6 +65,9 @@ func (d doubt) confirmed(after time.Duration, now time.Time) bool {
 	return d.Looks >= confirmLooks && now.Sub(d.Since) >= after
 }
 
+// settled returns the conclusion as confirmed, in a form that further reads and time do not change.
+func (d doubt) settled() doubt { return doubt{Conclusion: d.Conclusion, Looks: confirmLooks} }
+
 // pause returns how long to wait before the next look.
 func (d doubt) pause(after time.Duration, now time.Time) time.Duration {
 	pause := d.Since.Add(confirmAt(d.Looks, after)).Sub(now)

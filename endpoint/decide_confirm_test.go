@@ -315,7 +315,7 @@ func TestWaitForAnUnknownStatusOfAzure(t *testing.T) {
 		defer cancel()
 		_, err := w.client.Connect(ctx, w.spec, nil)
 		var typed *endpoint.Error
-		if !errors.As(err, &typed) || typed.Origin != endpoint.OriginAzure || !strings.Contains(typed.Found, "its connection is Resting") {
+		if !errors.As(err, &typed) || typed.Origin != endpoint.OriginAzure || !strings.Contains(typed.Found, "the connection in Azure was Resting") {
 			t.Errorf("error %v, want Azure's status", err)
 		}
 	})

@@ -74,7 +74,7 @@ func conclusion(action Action, err error) string {
 	case err == nil:
 		return action.String()
 	case notShown(err):
-		return "a cloud does not have what the spec names"
+		return "a resource that the spec refers to was not found"
 	}
 	return problem(err)
 }

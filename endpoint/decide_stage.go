@@ -13,6 +13,8 @@ type situation struct {
 	notFound error
 	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
+	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
+	tagsOutdated bool
 }
 
 // verdict judges the endpoint against a spec.
@@ -79,10 +81,10 @@ func (s situation) requireUsable(op string) error {
 	if v.defect == defectNone {
 		return nil
 	}
-	var remedy Advice = "delete it[ with {Client.Disconnect}], then create and accept it again[, or set {Spec.MaxReplacements} to do this automatically]"
+	var remedy Advice = "delete the endpoint[ with {Client.Disconnect}], then create and accept it again[, or set {Spec.MaxReplacements} to replace it automatically]"
 	switch {
 	case s.endpoint.ProvisioningState == privatelink.ProvisioningStateDeleting:
-		remedy = "wait until it is gone, then create it again[; {Client.Connect} does both]"
+		remedy = "wait until the private endpoint is deleted, then create it again[; {Client.Connect} does both]"
 	case v.defect == defectOutdated:
 		remedy = "delete the old registration in TiDB Cloud[ with {Endpoint.Unregister}], then accept the endpoint again[, or set {Spec.MaxReplacements} to do this automatically]"
 	}

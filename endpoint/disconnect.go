@@ -23,12 +23,21 @@ type DisconnectOptions struct {
 //
 // A registered endpoint is deleted only after TiDB Cloud has confirmed that the API key may change
 // registrations.
-func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions) error {
+//
+// If the context ends, another call on the same client within an hour continues the work, including
+// a confirmation. Controllers should use [Client.ReconcileDisconnect], which does not block.
+func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions) (err error) {
+	ctx, end := c.startSpan(ctx, "Client.Disconnect")
+	defer end(&err)
 	run, err := c.beginDisconnect(spec)
 	if err != nil {
 		return err
 	}
-	return run.finish(ctx)
+	run.continues = true
+	if err = run.finish(ctx); err != nil && ctx.Err() != nil && run.Started {
+		c.seen.removals.keep(run)
+	}
+	return err
 }
 
 // beginDisconnect checks the names in a spec and returns its run.
@@ -48,8 +57,10 @@ type UnregisterOptions struct {
 // Unregister deletes the endpoint from TiDB Cloud and waits until it is gone there. The
 // private endpoint stays in Azure, but its connection cannot be revived (assumed). For
 // an endpoint that TiDB Cloud does not list there is nothing to do.
-func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) error {
-	_, err := e.toward(ctx, unregistering())
+func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
+	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
+	defer end(&err)
+	_, err = e.toward(ctx, unregistering())
 	return err
 }
 
@@ -64,8 +75,10 @@ type DeleteOptions struct {
 // an error that matches [ErrMismatch].
 //
 // Deprecated: use [Client.Disconnect].
-func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) error {
-	_, err := e.toward(ctx, disconnecting())
+func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
+	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Delete")
+	defer end(&err)
+	_, err = e.toward(ctx, disconnecting())
 	return err
 }
 

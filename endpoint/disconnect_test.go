@@ -81,8 +81,8 @@ func TestDisconnectGoesOn(t *testing.T) {
 		found  string
 		origin endpoint.Origin
 	}{
-		"while Azure deletes":      {5 * time.Second, "waiting ended while it is Deleting", endpoint.OriginAzure},
-		"while TiDB Cloud deletes": {60 * time.Second, "waiting ended while it is Deleting", endpoint.OriginTiDBCloud},
+		"while Azure deletes":      {5 * time.Second, "waiting ended while the private endpoint was Deleting", endpoint.OriginAzure},
+		"while TiDB Cloud deletes": {60 * time.Second, "waiting ended while the endpoint was Deleting", endpoint.OriginTiDBCloud},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -188,7 +188,7 @@ func TestDisconnectRefuses(t *testing.T) {
 		"cluster on another cloud": {func(_ *testing.T, w *world) {
 			w.spec.NodeGroup.Cluster = w.sim.AddCluster(simulator.Cluster{RegionID: "aws-us-east-1"}).ClusterID
 		}, endpoint.ErrMismatch, "use a cluster on Azure"},
-		"no cluster":  {func(_ *testing.T, w *world) { w.spec.NodeGroup.Cluster = "" }, endpoint.ErrInvalidArgument, "it is empty"},
+		"no cluster":  {func(_ *testing.T, w *world) { w.spec.NodeGroup.Cluster = "" }, endpoint.ErrInvalidArgument, "the ID is empty"},
 		"no endpoint": {func(_ *testing.T, w *world) { w.spec.EndpointID = privatelink.PrivateEndpointID{} }, endpoint.ErrInvalidArgument, "check endpoint ID"},
 		"TiDB Cloud says no": {func(t *testing.T, w *world) {
 			if err := w.sim.InjectFault(simulator.Fault{Path: "privateEndpointConnections", Kind: simulator.FaultKindRefuse, Status: 403, Times: -1}); err != nil {

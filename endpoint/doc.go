@@ -22,7 +22,8 @@
 //   - [Client.Reconcile] performs one step of Connect. Use it in controllers and workflow
 //     engines that do their own waiting.
 //   - [Client.ConnectAll] connects a fleet, which is a set of endpoints managed together.
-//   - [Client.Disconnect] deletes an endpoint from both clouds.
+//   - [Client.Disconnect] deletes an endpoint from both clouds. [Client.ReconcileDisconnect]
+//     performs one step of it, for finalizers.
 //   - [Client.Audit] finds orphaned, broken and duplicate endpoints, and reports which are
 //     safe to delete.
 //   - [Judge] reports whether an endpoint works and whether a spec describes it. It applies
@@ -34,7 +35,8 @@
 // # Deleting endpoints
 //
 // The client interrupts a working connection only if you request its removal with
-// [Client.Disconnect], [Fleet.Remove], [Endpoint.Unregister] or [Endpoint.Delete].
+// [Client.Disconnect], [Client.ReconcileDisconnect], [Fleet.Remove], [Endpoint.Unregister]
+// or [Endpoint.Delete].
 //
 // Disconnect checks ownership first. If the private endpoint targets another service, or
 // differs from the subnet, IP address or network interface name that the spec sets,

@@ -32,7 +32,7 @@ const (
 	stateCreating    = "creating"
 	stateDeleting    = "deleting"
 	stateNotVerified = "failed"
-	stateConfirming  = "looking again"
+	stateConfirming  = "checking again"
 )
 
 // Step is a step on the way to a connection. More values may be added.

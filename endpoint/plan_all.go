@@ -38,6 +38,8 @@ type PlanAllResult struct {
 // well.
 func (c *Client) PlanAll(ctx context.Context, specs []Spec, options *PlanAllOptions) iter.Seq[PlanAllResult] {
 	return func(yield func(PlanAllResult) bool) {
+		ctx, end := c.startSpan(ctx, "Client.PlanAll")
+		defer end(new(error)) // errors belong to the specs
 		concurrency := 0
 		if options != nil {
 			concurrency = options.Concurrency

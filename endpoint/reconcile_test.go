@@ -71,7 +71,7 @@ func TestReconcileGetsWhereConnectGets(t *testing.T) {
 					default:
 						t.Fatalf("%s, planned was %v of %v", step.Action, rest, test.plan)
 					}
-					if step.After < 10*time.Second || step.After > 30*time.Second {
+					if step.After < 10*time.Second || step.After > time.Minute {
 						t.Errorf("%s: look again after %v", step.Action, step.After)
 					}
 					time.Sleep(step.After)

@@ -3,7 +3,6 @@ package endpoint
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"time"
 
@@ -20,7 +19,7 @@ import (
 // nil and the run tries again, within bounds.
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
-	err := r.do(ctx, action)
+	err := action.info().send(r, ctx)
 	_, limited := limitedUntil(err)
 	if (action == ActionDeleteEndpoint || action == ActionUnregister) && !limited && !rejected(err) {
 		r.Deleted.set(action, true)
@@ -48,7 +47,9 @@ func (r *run) refused(ctx context.Context, action Action, err error) error {
 // again. It returns err once the action has been refused, and nothing else, for as
 // long as a conclusion takes.
 func (r *run) weigh(ctx context.Context, action Action, err error) error {
-	if ctx.Err() != nil || !passing(action, err) {
+	// A single 401 does not prove that the credential is bad: a token may just have expired.
+	unauthenticated := errors.Is(err, ErrAuthentication) && r.Refused.Looks < maxUnauthenticated
+	if ctx.Err() != nil || !passing(action, err) && !unauthenticated {
 		return err
 	}
 	r.Refused.add(string(action), time.Now())
@@ -62,6 +63,9 @@ func (r *run) weigh(ctx context.Context, action Action, err error) error {
 	}
 	return nil
 }
+
+// maxUnauthenticated is how often a change is sent again after its credential was rejected.
+const maxUnauthenticated = 2
 
 // Azure may keep the name of a private endpoint for "at least 20 minutes" after it is deleted and
 // no longer listed (documented). The run asks for it each minute.
@@ -131,21 +135,6 @@ func operationFailed(err error) bool {
 	return errors.Is(err, privatelink.ErrFailed)
 }
 
-// do sends the request of an action.
-func (r *run) do(ctx context.Context, action Action) error {
-	switch action {
-	case ActionCreateEndpoint:
-		return r.beginCreate(ctx)
-	case ActionAccept:
-		return r.accept(ctx)
-	case ActionUnregister:
-		return r.beginUnregister(ctx)
-	case ActionDeleteEndpoint:
-		return r.beginDelete(ctx)
-	}
-	return fmt.Errorf("endpoint: %s is not an action that changes anything", action)
-}
-
 func (r *run) accept(ctx context.Context) error {
 	r.begin(ActionAccept)
 	if err := r.endpoint.register(ctx); err != nil {
@@ -182,6 +171,7 @@ func (r *run) beginCreate(ctx context.Context) error {
 	if r.Replacing || snapshot.ProvisioningState != "" {
 		r.Retried++
 	}
+	r.client.seen.removals.take(r.spec) // an earlier Disconnect knows nothing about the new endpoint
 	r.begin(ActionCreateEndpoint)
 	r.tell(StepCreate, r.endpoint.id.String(), stateCreating, "")
 	parameters, dangling := r.spec.parameters(service.Region, serviceID), r.situation().dangling()
@@ -283,7 +273,8 @@ func (r *run) beginUnregister(ctx context.Context) error {
 	r.begin(ActionUnregister)
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
 	switch {
-	case errors.Is(err, tidbcloud.ErrNotFound):
+	case errors.Is(err, tidbcloud.ErrNotFound), rejected(err) && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication) && !errors.Is(err, ErrPermission):
+		// The status for a registration that is already deleted is not documented, so a read decides.
 		if err := r.lookForRegistration(ctx); err != nil {
 			return err
 		}
@@ -333,7 +324,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 			return nil // another program has deleted it
 		}
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
-	case err != nil && r.situation().dangling() && !passing(ActionDeleteEndpoint, err):
+	case err != nil && r.situation().dangling() && !passing(ActionDeleteEndpoint, err) && !errors.Is(err, ErrAuthentication):
 		return nil // there is nothing to delete as far as the looks tell
 	case err != nil:
 		return wrap(opDisconnect, r.endpoint.id.String(), err)

@@ -257,8 +257,8 @@ func TestLateWaitsNameSupport(t *testing.T) {
 		want      string
 		step      endpoint.Step
 	}{
-		"service":    {simulator.Durations{ServiceCreation: hour}, "it has been Creating for ", endpoint.StepService},
-		"acceptance": {simulator.Durations{Approval: hour, Acceptance: hour}, "it has been Pending for ", endpoint.StepActive},
+		"service":    {simulator.Durations{ServiceCreation: hour}, "the status has been Creating for ", endpoint.StepService},
+		"acceptance": {simulator.Durations{Approval: hour, Acceptance: hour}, "the status has been Pending for ", endpoint.StepActive},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -103,10 +103,10 @@ func (r *run) recheck(ctx context.Context) error {
 	if err := r.refreshAzure(ctx); err != nil {
 		return err
 	}
-	// TiDB Cloud allows few requests. An acceptance or a requested deletion stays right as long as
-	// Azure shows the same endpoint.
+	// TiDB Cloud allows few requests. An acceptance, a requested deletion or a change that keeps the
+	// connection up stays right as long as Azure shows the same endpoint.
 	unchanged := r.endpoint.Snapshot() == before && !r.blind()
-	stillRight := unchanged && (r.Action == ActionAccept || r.Action == ActionDeleteEndpoint && r.goal.removes)
+	stillRight := unchanged && (r.Action == ActionAccept || r.Action == ActionDeleteEndpoint && r.goal.removes || r.Action.info().whileReady)
 	lost := r.Unsure && (r.Action == ActionAccept || r.Action == ActionUnregister)
 	if r.ServiceGone || !lost && (stillRight || !late && !r.blind()) {
 		return nil

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -36,13 +37,18 @@ func (r *run) refresh(ctx context.Context) error {
 
 // refreshAzure reads Azure's view.
 func (r *run) refreshAzure(ctx context.Context) error {
-	switch {
-	case !r.goal.removes:
+	if !r.goal.removes {
 		return r.endpoint.readAzure(ctx, addressNeeded)
-	case r.goal.plans, r.spec.PrivateIPAddress != "":
-		return r.endpoint.readAzure(ctx, addressShown)
 	}
-	return r.endpoint.readAzure(ctx, addressSkipped)
+	address := addressSkipped
+	if r.goal.plans || r.spec.PrivateIPAddress != "" {
+		address = addressShown
+	}
+	err := r.endpoint.readAzure(ctx, address)
+	if r.hidden = false; errors.Is(err, ErrPermission) {
+		return r.readDenied(err)
+	}
+	return err
 }
 
 // look reads both clouds. One error reports everything that would make a cloud refuse a
@@ -156,17 +162,16 @@ func (r *run) lookAfter(ctx context.Context, action Action) error {
 
 // lookFor reads what an action waits for.
 func (r *run) lookFor(ctx context.Context, action Action) error {
-	switch action {
-	case ActionConfirm:
-		r.tell(StepConfirm, r.resource(), stateConfirming, r.inDoubt())
-	case ActionWaitForService:
-		return r.lookAfterService(ctx)
-	case ActionWaitForEndpoint:
-		return r.lookAfterEndpoint(ctx)
-	case ActionWaitUntilActive, ActionWaitForUnregistration:
-		return r.lookAfterConnection(ctx, action)
+	if poll := action.info().poll; poll != nil {
+		return poll(r, ctx)
 	}
-	return r.look(ctx) // or an action of another version of the package
+	return r.look(ctx) // the action may be from another version of the package
+}
+
+// confirm reads both clouds again to confirm a conclusion.
+func (r *run) confirm(ctx context.Context) error {
+	r.tell(StepConfirm, r.resource(), stateConfirming, r.inDoubt())
+	return r.look(ctx)
 }
 
 func (r *run) lookAfterService(ctx context.Context) error {
@@ -191,6 +196,8 @@ func (r *run) lookAfterEndpoint(ctx context.Context) error {
 		r.tell(StepDelete, id, "deleted", "")
 	case state == privatelink.ProvisioningStateDeleting:
 		r.tell(StepDelete, id, stateDeleting, r.overdue())
+	case state != "" && r.Begun.has(ActionUpdateTags):
+		r.tell(StepTags, id, string(state), r.overdue())
 	case state != "":
 		r.tell(StepCreate, id, string(state), r.overdue())
 	}
@@ -232,7 +239,28 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 	return operation.result(ctx)
 }
 
-func (r *run) lookAfterConnection(ctx context.Context, action Action) error {
+func (r *run) pollAcceptance(ctx context.Context) error {
+	return r.pollRegistration(ctx, StatusPending, func(connection Connection) {
+		if connection.Status == StatusActive {
+			connection.Message = "" // it may be set while nothing is wrong (documented)
+		}
+		r.tell(StepActive, r.endpoint.id.String(), connection.Status.String(), cmp.Or(r.overdue(), connection.Message))
+	})
+}
+
+func (r *run) pollUnregistration(ctx context.Context) error {
+	return r.pollRegistration(ctx, StatusDeleting, func(connection Connection) {
+		if connection.Status == "" {
+			r.tell(StepDelete, r.endpoint.id.String(), "unregistered", "")
+		} else if late := r.overdue(); late != "" {
+			r.tell(StepDelete, r.endpoint.id.String(), connection.Status.String(), late)
+		}
+	})
+}
+
+// pollRegistration reads and reports the registration. Once it has left the given status, TiDB Cloud
+// has changed the connection in Azure too, so Azure is read as well.
+func (r *run) pollRegistration(ctx context.Context, waiting Status, report func(Connection)) error {
 	err := r.source.refreshConnection(ctx, r.endpoint)
 	switch {
 	case err != nil && r.goal.removes && errors.Is(err, ErrNotFound):
@@ -240,25 +268,8 @@ func (r *run) lookAfterConnection(ctx context.Context, action Action) error {
 	case err != nil:
 		return err
 	}
-	connection, id := r.endpoint.Snapshot().Connection, r.endpoint.id.String()
-	waiting := StatusDeleting
-	if action == ActionWaitUntilActive {
-		waiting = StatusPending
-		message := connection.Message
-		if connection.Status == StatusActive {
-			message = "" // it may be set while nothing is wrong (documented)
-		}
-		if late := r.overdue(); late != "" {
-			message = late
-		}
-		r.tell(StepActive, id, connection.Status.String(), message)
-	} else if connection.Status == "" {
-		r.tell(StepDelete, id, "unregistered", "")
-	} else if late := r.overdue(); late != "" {
-		r.tell(StepDelete, id, connection.Status.String(), late)
-	}
-	if connection.Status != waiting {
-		// TiDB Cloud has changed the connection in Azure as well.
+	connection := r.endpoint.Snapshot().Connection
+	if report(connection); connection.Status != waiting {
 		return r.refreshAzure(ctx)
 	}
 	return nil

@@ -84,5 +84,10 @@ func (r *run) choose() (err error) {
 		s.situation = r.situation()
 	}
 	r.memory, r.pause, err = next(r.goal, r.spec, r.client.timing(), r.memory, s)
+	if err == nil && r.Action == ActionNone && !r.blind() && !r.goal.plans {
+		if warning := r.tagWarning(); warning != "" {
+			r.tell(StepTags, r.resource(), "different", warning)
+		}
+	}
 	return err
 }

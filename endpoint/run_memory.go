@@ -54,6 +54,9 @@ func (m *memory) adjustClock(saved, due, now time.Time) {
 		ahead, idle = max(0, saved.Sub(now)), max(0, now.Sub(later(saved, due)))
 	}
 	for _, d := range []*doubt{&m.Doubt, &m.Refused, &m.Trouble, &m.Busy} {
+		if d.Since.IsZero() && d.Looks >= confirmLooks {
+			continue // see [doubt.settled]
+		}
 		if d.Since = d.Since.Add(idle - ahead); d.IsZero() || d.Since.After(now) {
 			*d = doubt{}
 		}
@@ -94,6 +97,8 @@ func (c *changes) begin(action Action) {
 		}
 		c.Begun.create = c.Begun.create && action == ActionUnregister
 		c.Begun.set(action, true)
+	default:
+		c.Begun.set(action, true)
 	}
 }
 
@@ -101,6 +106,7 @@ func (c *changes) begin(action Action) {
 // not repeat an action that has had no effect.
 type tried struct {
 	create, accept, unregister, remove bool
+	others                             uint32 // one bit for each other change, by its row in [actions]
 }
 
 // set records whether an action was tried.
@@ -114,6 +120,14 @@ func (t *tried) set(action Action, done bool) {
 		t.unregister = done
 	case ActionDeleteEndpoint:
 		t.remove = done
+	default:
+		if !action.Changes() {
+			return
+		}
+		bit := uint32(1) << slices.IndexFunc(actions, func(row actionInfo) bool { return row.action == action })
+		if t.others &^= bit; done {
+			t.others |= bit
+		}
 	}
 }
 
@@ -125,8 +139,8 @@ func (t tried) has(action Action) bool {
 }
 
 // begun returns the record of actions that were tried.
-func begun(actions []Action) (t tried) {
-	for _, action := range actions {
+func begun(list []Action) (t tried) {
+	for _, action := range list {
 		t.set(action, true)
 	}
 	return t
@@ -135,21 +149,19 @@ func begun(actions []Action) (t tried) {
 func (t tried) MarshalJSON() ([]byte, error) { return json.Marshal(t.actions()) }
 
 func (t *tried) UnmarshalJSON(data []byte) error {
-	var actions []Action
-	err := json.Unmarshal(data, &actions)
-	*t = begun(actions)
+	var list []Action
+	err := json.Unmarshal(data, &list)
+	*t = begun(list)
 	return err
 }
 
 // actions returns what was tried.
-func (t tried) actions() (actions []Action) {
-	for action, done := range map[Action]bool{
-		ActionCreateEndpoint: t.create, ActionAccept: t.accept, ActionUnregister: t.unregister, ActionDeleteEndpoint: t.remove,
-	} {
-		if done {
-			actions = append(actions, action)
+func (t tried) actions() (list []Action) {
+	for i := range actions {
+		if action := actions[i].action; t.has(action) {
+			list = append(list, action)
 		}
 	}
-	slices.Sort(actions)
-	return actions
+	slices.Sort(list)
+	return list
 }

@@ -22,8 +22,8 @@ func (r *run) preflight(ctx context.Context, serviceKnown bool) (problems []erro
 	if mine, other := r.spec.EndpointID.SubscriptionID, r.spec.SubnetID.SubscriptionID; !strings.EqualFold(mine, other) {
 		problems = append(problems, &Error{
 			Op: opCheckSubnet, Origin: OriginAzure, Resource: r.spec.SubnetID.String(),
-			Found:  "it is in a different subscription from the endpoint, which Azure does not allow",
-			Remedy: "create the endpoint in subscription " + other + ", or use a subnet of subscription " + mine, Err: ErrMismatch,
+			Found:  "the subnet and the endpoint are in different subscriptions, which Azure does not allow",
+			Remedy: "create the endpoint in subscription " + other + ", or use a subnet in subscription " + mine, Err: ErrMismatch,
 		})
 	}
 	azure, reads, id := r.client.azure, r.source.reads(), r.spec.EndpointID
@@ -47,7 +47,7 @@ func (r *run) preflight(ctx context.Context, serviceKnown bool) (problems []erro
 	}
 	if connection := r.endpoint.Snapshot().Connection; connection.Status.Acceptable() {
 		refusal, err := r.validate(ctx, cmp.Or(r.spec.PrivateIPAddress, anyAddress(subnet.AddressPrefixes)))
-		r.Unchecked = errors.Is(err, ErrTemporary)
+		r.Unchecked = errors.Is(err, ErrTemporary) || errors.Is(err, ErrAuthentication)
 		// A member sends each request only once. It must not give up for the cluster's state before it
 		// knows the role, which Connect would report too.
 		givesUp := r.member && r.Unchecked && r.service.Snapshot().usable(opConnect, ActionCreateEndpoint) != nil
@@ -106,12 +106,12 @@ func (r *run) checkSubnet(subnet privatelink.Subnet) (problems []error) {
 	id := r.spec.SubnetID.String()
 	if region := r.service.Snapshot().Region; region != "" && subnet.Location != "" && subnet.Location != region {
 		problems = append(problems, advise(&Error{
-			Op: opCheckSubnet, Origin: OriginAzure, Resource: id, Found: "its virtual network is in " + subnet.Location + ", but the cluster is in " + region, Err: ErrMismatch,
-		}, "use a subnet of a virtual network in "+failure.Text(region)+"[ for {Spec.SubnetID}]"))
+			Op: opCheckSubnet, Origin: OriginAzure, Resource: id, Found: "the subnet's virtual network is in " + subnet.Location + ", but the cluster is in " + region, Err: ErrMismatch,
+		}, "specify a subnet in "+failure.Text(region)+"[ with {Spec.SubnetID}]"))
 	}
 	if problem := addressProblem(r.spec.PrivateIPAddress, subnet.AddressPrefixes); problem != "" {
 		problems = append(problems, advise(&Error{Op: "check private IP address", Resource: r.spec.PrivateIPAddress, Found: problem, Err: ErrInvalidArgument},
-			"use a free IP address in "+failure.Text(strings.Join(subnet.AddressPrefixes, " or "))+"[ for {Spec.PrivateIPAddress}], or omit it to let Azure choose"))
+			"specify a free IP address in "+failure.Text(strings.Join(subnet.AddressPrefixes, " or "))+"[ with {Spec.PrivateIPAddress}], or omit the address to let Azure choose"))
 	}
 	return problems
 }
@@ -151,5 +151,5 @@ func addressProblem(address string, prefixes []string) string {
 	if len(prefixes) == 0 {
 		return ""
 	}
-	return "it is outside the subnet"
+	return "the address is outside the subnet"
 }

@@ -37,11 +37,11 @@ func TestEverythingWrongIsToldAtOnce(t *testing.T) {
 	}{
 		"paused, another region, outside the subnet": {"PAUSED", elsewhere, []error{endpoint.ErrMismatch, endpoint.ErrInvalidArgument}, []string{
 			"3 problems", "the cluster is PAUSED; resume the cluster in the TiDB Cloud console",
-			"its virtual network is in japaneast, but the cluster is in eastus2; use a subnet of a virtual network in eastus2",
-			"10.0.0.9: it is outside the subnet; use a free IP address in 10.9.0.0/24",
+			"virtual network is in japaneast, but the cluster is in eastus2; specify a subnet in eastus2",
+			"10.0.0.9: the address is outside the subnet; specify a free IP address in 10.9.0.0/24",
 		}},
 		"deleted, another region, outside the subnet": {"DELETED", elsewhere, []error{endpoint.ErrNotFound, endpoint.ErrMismatch, endpoint.ErrInvalidArgument}, []string{
-			"3 problems", "the cluster is DELETED; use another cluster", "virtual network in eastus2", "outside the subnet",
+			"3 problems", "the cluster is DELETED; use another cluster", "a subnet in eastus2", "outside the subnet",
 		}},
 		"on another cloud, outside the subnet": {"ACTIVE", func(w *world) {
 			elsewhere(w)
@@ -130,7 +130,7 @@ func TestConnectRefusesWhatDoesNotFit(t *testing.T) {
 		}, endpoint.ErrMismatch, "/subnets/other, the address of the private endpoint is 10.0.0.4, not 10.0.0.9, the network interface of"},
 		"network in another region": {func(t *testing.T, w *world) {
 			w.spec.NodeGroup.Cluster = w.sim.AddCluster(simulator.Cluster{RegionID: "azure-japaneast"}).ClusterID
-		}, nil, "virtual network in japaneast"},
+		}, nil, "a subnet in japaneast"},
 		"cluster on another cloud": {func(t *testing.T, w *world) {
 			w.spec.NodeGroup.Cluster = w.sim.AddCluster(simulator.Cluster{RegionID: "aws-us-east-1"}).ClusterID
 		}, endpoint.ErrMismatch, "use a cluster on Azure"},

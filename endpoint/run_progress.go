@@ -2,6 +2,8 @@ package endpoint
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -64,7 +66,7 @@ func (m memory) overdue(service ServiceSnapshot, endpoint EndpointSnapshot, show
 // overdueInAzure returns the remedy for a state of Azure that lasts longer than usual, and ""
 // for any other.
 func overdueInAzure(state string, age time.Duration) string {
-	return awaitedAzure.late("check the resource group's activity log in the Azure portal, then create an Azure support request", cmp.Or(state, "in an unknown state"), age)
+	return awaitedAzure.late("check the resource group's activity log in the Azure portal, then create an Azure support request", cmp.Or(state, "unknown"), age)
 }
 
 // interrupted returns an error describing what the run was waiting for when its context
@@ -73,23 +75,30 @@ func (r *run) interrupted(action Action, err error) error {
 	endpoint, service := r.endpoint.Snapshot(), r.service.Snapshot()
 	fault := &Error{Op: action.String(), Origin: OriginTiDBCloud, Resource: r.resource(), Err: err}
 	remedy := Advice("[{call again} to continue waiting; nothing was undone]")
-	state := "it is " + endpoint.Connection.Status.String()
+	state := "the endpoint was " + endpoint.Connection.Status.String()
 	switch action {
 	case ActionWaitForService:
-		fault.Resource, state = service.NodeGroup.String(), "it is "+service.Status.String()
+		fault.Resource, state = service.NodeGroup.String(), "the endpoint service was "+service.Status.String()
 		if r.situation().held() {
-			state = "the cluster is " + string(service.ClusterState)
+			state = "the cluster was " + string(service.ClusterState)
 			break
 		}
-		remedy = "[{call again} to continue waiting; if it stays Creating for much longer than 5 minutes, " + failure.Text(supportTicket(service.NodeGroup)) + "]"
+		remedy = "[{call again} to continue waiting; if the service stays Creating for much longer than 5 minutes, " + failure.Text(supportTicket(service.NodeGroup)) + "]"
 	case ActionWaitForEndpoint:
-		fault.Origin, state = OriginAzure, "it is "+string(endpoint.ProvisioningState)
+		fault.Origin, state = OriginAzure, "the private endpoint was "+string(endpoint.ProvisioningState)
 	case ActionWaitUntilActive:
 		if endpoint.Connection.Status == StatusActive {
-			fault.Origin, state = OriginAzure, "its connection is "+string(endpoint.ConnectionStatus)
+			fault.Origin, state = OriginAzure, "the connection in Azure was "+string(endpoint.ConnectionStatus)
 		}
 	case ActionConfirm:
-		fault.Origin, state = "", "this was being confirmed: "+r.inDoubt()
+		fault.Origin, state = "", "the client was confirming a result ("+r.inDoubt()+")"
+		if errors.Is(err, context.DeadlineExceeded) && r.Refused.IsZero() {
+			// A new call starts the confirmation again, so the same timeout may never be enough.
+			remedy = "use a timeout that leaves more than " + failure.Text(r.client.confirmAfter().String()) + " for the confirmation"
+			if r.continues {
+				remedy += "[, or {call again} with the same client]"
+			}
+		}
 	}
 	fault.Found = "waiting ended while " + state + ": " + err.Error()
 	if r.Trouble.Looks > 0 {
@@ -158,16 +167,15 @@ func (a awaited) late(remedy, state string, age time.Duration) string {
 	if limit == 0 || age <= limit {
 		return ""
 	}
-	return remedy + ": it has been " + state + " for " + minutes(age) + ", and " + minutes(limit) + " is usually enough"
+	return remedy + ": the status has been " + state + " for " + minutes(age) + ", and " + minutes(limit) + " is usually enough"
 }
 
 // supportTicket returns the remedy for what only TiDB Cloud can repair.
 func supportTicket(group NodeGroupID) string {
-	id := group.ID
-	if id == "" {
-		id = "the default one"
+	if group.ID == "" {
+		return "submit a TiDB Cloud support ticket for cluster " + group.Cluster + " and its default node group"
 	}
-	return "submit a TiDB Cloud support ticket for cluster " + group.Cluster + " and node group " + id
+	return "submit a TiDB Cloud support ticket for cluster " + group.Cluster + " and node group " + group.ID
 }
 
 // minutes rounds a duration down to whole minutes, such as "12m" or "1h5m".

@@ -10,7 +10,7 @@ func TestOverdue(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	group := NodeGroupID{Cluster: "1", ID: "2"}
-	const ticket = "submit a TiDB Cloud support ticket for cluster 1 and node group 2: it has been "
+	const ticket = "submit a TiDB Cloud support ticket for cluster 1 and node group 2: the status has been "
 	service := func(status ServiceStatus) func(time.Time) string {
 		return func(since time.Time) string {
 			return ServiceSnapshot{NodeGroup: group, Status: status, CreatingSince: since}.overdue(now)

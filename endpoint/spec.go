@@ -47,7 +47,8 @@ type Spec struct {
 	// acceptance FAILED or whose connection was Rejected or Disconnected. The new endpoint may
 	// get another address. One that somebody else has created again since it was registered
 	// is kept and registered anew. 0 makes Connect return an error that matches
-	// [ErrUnusable] instead; less than zero is refused.
+	// [ErrUnusable] instead; less than zero is refused. [Client.Reconcile] counts the
+	// replacements of all its calls until the endpoint is ready.
 	MaxReplacements int
 }
 
@@ -103,8 +104,8 @@ func (s Spec) validate() error {
 	}
 	if s.MaxReplacements < 0 {
 		problems = append(problems, advise(&Error{
-			Op: "check number of replacements", Resource: strconv.Itoa(s.MaxReplacements), Found: "it is negative", Err: ErrInvalidArgument,
-		}, "use 0[ for {Spec.MaxReplacements}] to forbid replacing"))
+			Op: "check number of replacements", Resource: strconv.Itoa(s.MaxReplacements), Found: "the number is negative", Err: ErrInvalidArgument,
+		}, "specify a positive number[ with {Spec.MaxReplacements}], or 0 to disable replacements"))
 	}
 	// The region and the service are known only after a request. With stand-ins for
 	// them, package privatelink checks the rest.
@@ -169,7 +170,7 @@ func (n NodeGroupID) String() string {
 
 func (n NodeGroupID) validate() error {
 	if n.Cluster == "" {
-		return invalidArgument("cluster ID", "", "it is empty", "set the cluster ID, which is the number in the URL of the cluster's page in the TiDB Cloud console")
+		return invalidArgument("cluster ID", "", "the ID is empty", "set the cluster ID, which is the number in the URL of the cluster's page in the TiDB Cloud console")
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func TestPossibleValues(t *testing.T) {
 	if diff := cmp.Diff([]endpoint.Origin{"azure", "tidbcloud"}, endpoint.PossibleOriginValues()); diff != "" {
 		t.Errorf("origins (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff([]endpoint.Step{"service", "create", "verify", "accept", "active", "delete", "confirm"}, endpoint.PossibleStepValues()); diff != "" {
+	if diff := cmp.Diff([]endpoint.Step{"service", "create", "verify", "accept", "active", "delete", "confirm", "tags"}, endpoint.PossibleStepValues()); diff != "" {
 		t.Errorf("steps (-want +got):\n%s", diff)
 	}
 }

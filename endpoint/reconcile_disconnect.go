@@ -1,0 +1,149 @@
+package endpoint
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+)
+
+// ReconcileDisconnect performs one step of [Client.Disconnect] without waiting. Use it in a finalizer,
+// and call it until it returns ActionNone and no error. It continues from the state that
+// [Client.Reconcile] or an earlier call returned, and reports pauses and errors as Reconcile does.
+//
+// The state records the last 8 endpoints that Reconcile created or adopted. ReconcileDisconnect deletes
+// these first, even if the spec now has another name, subnet or node group, or is invalid. It skips an
+// endpoint that somebody else has replaced. It then deletes the spec's endpoint, unless that was one
+// of them. An error that matches [ErrMismatch] means that the spec does not describe the endpoint,
+// which was left alone.
+//
+// Azure denies all access to a deleted resource group if the credential's role was assigned there. A
+// recorded endpoint then counts as deleted if TiDB Cloud reports a problem with its registration or
+// does not list it. The registration is deleted, and the final result has a warning in Message.
+// Otherwise the error matches [ErrPermission] and names the registration that remains.
+func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *ReconcileOptions) (_ Reconciliation, err error) {
+	ctx, end := c.startSpan(ctx, "Client.ReconcileDisconnect")
+	defer end(&err)
+	spec = complete(spec)[0]
+	last := c.loadState(options)
+	state := last
+	for done := false; !done && !state.removed(spec); {
+		state, done, err = c.removeNext(ctx, spec, state, options == nil)
+	}
+	return state.stabilize(last).result(), err
+}
+
+// removalState is the part of a reconcileState that says what to delete.
+type removalState struct {
+	// Owned contains the endpoints that Reconcile created or adopted, the most recent first.
+	Owned []ownedEndpoint `json:",omitempty"`
+	// Removing is the fingerprint of the spec that the state's run deletes; "" if the run connects.
+	Removing string `json:",omitempty"`
+	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
+	Removed []string `json:",omitempty"`
+	Warning string   `json:",omitempty"`
+	// HadOwned means that a removal has emptied Owned, so an invalid spec is no reason to fail.
+	HadOwned bool `json:",omitempty"`
+}
+
+// ownedEndpoint is an endpoint that a spec has described.
+type ownedEndpoint struct {
+	Spec         Spec   // only what identifies the endpoint, with the ID of the node group
+	Interface    string `json:",omitempty"` // the name of its network interface
+	Registration string `json:",omitempty"`
+	// Cleanup means that another service's endpoint has taken the name, so only the registration is left.
+	Cleanup bool `json:",omitempty"`
+}
+
+// maxOwned bounds the size of a state.
+const maxOwned = 8
+
+// claim adds the run's endpoint to a list if the run has created it or its spec describes it.
+func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
+	now := r.situation()
+	if !r.created && !now.verdict(r.spec).described() {
+		return owned
+	}
+	mine := ownedEndpoint{
+		Spec: Spec{
+			NodeGroup: now.service.NodeGroup, EndpointID: r.spec.EndpointID, SubnetID: r.spec.SubnetID,
+			PrivateIPAddress: r.spec.PrivateIPAddress, CustomNetworkInterfaceName: r.spec.CustomNetworkInterfaceName,
+		},
+		Interface: lastSegment(now.endpoint.NetworkInterfaceID),
+	}
+	if now.endpoint.Connection.Status.registered() {
+		mine.Registration = now.endpoint.Connection.ID
+	}
+	list := []ownedEndpoint{mine}
+	for _, other := range owned {
+		if other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup {
+			list[0].Registration = cmp.Or(mine.Registration, other.Registration)
+		} else if len(list) < maxOwned {
+			list = append(list, other)
+		}
+	}
+	return list
+}
+
+// target returns the spec that deletes the endpoint. If the current spec no longer refers to the
+// endpoint, somebody else may have reused the name, which the network interface reveals.
+func (o ownedEndpoint) target(current Spec) Spec {
+	spec := o.Spec
+	if current.key() != spec.key() || !current.sameGroup(spec.NodeGroup) || !sameShape(current, spec) {
+		spec.CustomNetworkInterfaceName = cmp.Or(spec.CustomNetworkInterfaceName, o.Interface)
+	}
+	return spec
+}
+
+// removed reports whether nothing is left to delete.
+func (s removalState) removed(spec Spec) bool {
+	return len(s.Owned) == 0 && (slices.Contains(s.Removed, spec.key()) || s.HadOwned && spec.validateNames() != nil)
+}
+
+// removeNext performs one step of the removal of the next endpoint. It reports whether the call is
+// over. If not, the step has changed nothing in the clouds, and another removal may follow.
+func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState, stateless bool) (_ reconcileState, done bool, err error) {
+	target, owned := spec, (*ownedEndpoint)(nil)
+	if len(state.Owned) > 0 {
+		state.Owned = slices.Clone(state.Owned)
+		owned = &state.Owned[0]
+		target = owned.target(spec)
+	}
+	run, err := c.beginDisconnect(target)
+	if err != nil {
+		return state, true, err
+	}
+	if run.owned = owned; owned != nil && owned.Cleanup {
+		run.goal = cleaningUp()
+	}
+	if state.Removing != target.fingerprint() {
+		state = state.restart(target)
+		state.Removing, state.Memory.Shown = target.fingerprint(), owned != nil && owned.Interface != ""
+	}
+	state, err = run.reconcile(ctx, state, stateless)
+	switch {
+	case err == nil && state.Result.Action == ActionNone:
+		if run.hidden {
+			state.Warning = "Azure denies access to " + run.resource() + ", which was treated as deleted; if its resource group still exists, delete the private endpoint there"
+		}
+		if owned == nil || !owned.Cleanup {
+			state.Removed = append(slices.Clip(state.Removed), target.key())
+		}
+	case owned == nil || !errors.Is(err, ErrMismatch) || !run.foundAnother():
+		return state, true, err
+	case state.Result.Endpoint.Connection.Status.registered() && !run.situation().verdict(target).targets:
+		owned.Cleanup, state.Removing = true, ""
+		return state, false, nil
+	}
+	if owned != nil {
+		state.Owned, state.HadOwned = state.Owned[1:], true
+	}
+	state.Removing, state.Memory, state.Err = "", memory{}, nil
+	state.Result.Action, state.Result.Message = ActionNone, state.Warning
+	return state, false, nil
+}
+
+// foundAnother reports whether the run has read a private endpoint that provably differs from its spec.
+func (r *run) foundAnother() bool {
+	return r.Started && r.outcome.looked && !r.Doubt.IsZero() && len(r.situation().verdict(r.spec).differences()) > 0
+}

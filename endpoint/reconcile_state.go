@@ -1,0 +1,187 @@
+package endpoint
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"strings"
+	"time"
+)
+
+// statePrefix marks the current format of Reconciliation.State, which is base64 of JSON.
+const statePrefix = "v2."
+
+// maxStateSize is many times the size of any state that a call returns.
+const maxStateSize = 1 << 20
+
+// reconcileState is everything that one call of Reconcile or ReconcileDisconnect hands to the next.
+type reconcileState struct {
+	Result  Reconciliation // without State
+	Memory  memory         `json:",omitzero"`
+	History history        `json:",omitzero"`
+
+	// Spec is the fingerprint of the call's spec. Named means that the spec had a node group ID,
+	// which need not be that of the default node group.
+	Spec  string `json:",omitempty"`
+	Named bool   `json:",omitempty"`
+	// Err is the error that repeated reads have confirmed.
+	Err *savedError `json:",omitempty"`
+	// Trouble counts consecutive calls with a transient failure. Throttled calls do not count.
+	Trouble   doubt `json:",omitzero"`
+	Throttled bool  `json:",omitempty"`
+
+	removalState
+}
+
+// loadState returns the state that the options carry. A damaged state is the same as none.
+func (c *Client) loadState(options *ReconcileOptions) reconcileState {
+	switch {
+	case options == nil:
+		return reconcileState{}
+	case options.State != "":
+		text := strings.TrimSpace(options.State)
+		if state, ok := decodeState(text); ok {
+			return state
+		}
+		var whole Reconciliation
+		if len(text) > maxStateSize || json.Unmarshal([]byte(text), &whole) != nil {
+			return reconcileState{}
+		}
+		return whole.state(c.confirmAfter())
+	case options.Previous != nil:
+		return options.Previous.state(c.confirmAfter())
+	}
+	return reconcileState{}
+}
+
+func decodeState(text string) (state reconcileState, ok bool) {
+	encoded, ok := strings.CutPrefix(text, statePrefix)
+	if !ok || len(encoded) > maxStateSize {
+		return reconcileState{}, false
+	}
+	data, err := base64.RawURLEncoding.DecodeString(encoded)
+	if err != nil || json.Unmarshal(data, &state) != nil {
+		return reconcileState{}, false
+	}
+	return state, true
+}
+
+func (s reconcileState) encode() string {
+	data, _ := json.Marshal(s) // strings, numbers and current times always encode
+	return statePrefix + base64.RawURLEncoding.EncodeToString(data)
+}
+
+// result returns the state as callers see it.
+func (s reconcileState) result() Reconciliation {
+	result := s.Result
+	result.State = s.encode()
+	return result
+}
+
+// state returns the state of a result of any release.
+func (r Reconciliation) state(confirmAfter time.Duration) reconcileState {
+	state, ok := decodeState(r.State)
+	if !ok {
+		return r.migrate(confirmAfter)
+	}
+	if !r.Looked.IsZero() && !state.Result.Looked.IsZero() {
+		state.shift(r.Looked.Sub(state.Result.Looked)) // the times in State are relative to Looked
+	}
+	return state
+}
+
+func (s *reconcileState) shift(by time.Duration) {
+	m := &s.Memory
+	for _, t := range []*time.Time{&s.Result.Looked, &s.Result.Since, &s.Trouble.Since, &m.Since, &m.Doubt.Since, &m.Refused.Since} {
+		if !t.IsZero() {
+			*t = t.Add(by)
+		}
+	}
+}
+
+// migrate converts the result of a release that kept most of its state in the exported fields.
+func (r Reconciliation) migrate(confirmAfter time.Duration) reconcileState {
+	var old struct {
+		history
+		Repeated         int
+		Unchecked, Named bool
+	}
+	if json.Unmarshal([]byte(r.State), &old) != nil {
+		old.history, old.Repeated, old.Unchecked, old.Named = history{}, 0, false, false
+	}
+	m := memory{
+		Started: !r.Since.IsZero(), Unchecked: old.Unchecked, Action: r.Action, Awaited: r.Action, Since: r.Since,
+		Held:    r.Action == ActionWaitForService && r.Service.ready(), // there is no other reason to wait for it then
+		changes: changes{Begun: begun(r.Begun), Repeated: old.Repeated},
+	}
+	if m.Begun.create && m.Begun.remove {
+		if m.Begun.remove = false; r.State == "" { // the first releases marked a successor this way
+			old.Paired = pairing{Registration: r.Endpoint.Connection.ID, Gone: true}
+		}
+	}
+	if m.Begun.unregister || m.Begun.remove {
+		m.Replacing, m.Replaced = true, 1
+	}
+	switch {
+	case r.Action != ActionConfirm:
+	case r.Refused == "":
+		m.Doubt = doubt{Conclusion: r.Message, Since: r.Since, Looks: r.Looks}
+	default:
+		m.Refused = doubt{Conclusion: string(r.Refused), Since: r.Since, Looks: r.Looks}
+		if r.Looks > 0 && (!r.Looked.IsZero() || time.Since(r.Since) < confirmLooks*maxAsked) {
+			// The rejected change had been confirmed, and stays so until a read shows something else.
+			m.Doubt = doubt{Conclusion: r.Refused.String(), Since: r.Since.Add(-confirmAfter), Looks: confirmLooks}
+		}
+	}
+	r.State = ""
+	return reconcileState{Result: r, Memory: m, History: old.history, Named: old.Named}
+}
+
+// about reports whether the state's run is for the endpoint and the node group of a spec.
+func (s reconcileState) about(spec Spec) bool {
+	return s.Result.Endpoint.ID.Equal(spec.EndpointID) && spec.sameGroup(s.Result.Service.NodeGroup) && (spec.NodeGroup.ID != "" || !s.Named)
+}
+
+// restart returns the state for a new run. It keeps only what is valid for any spec.
+func (s reconcileState) restart(spec Spec) reconcileState {
+	return reconcileState{
+		Result:  Reconciliation{Service: ServiceSnapshot{NodeGroup: spec.NodeGroup}, Endpoint: EndpointSnapshot{ID: spec.EndpointID}},
+		History: history{Paired: s.History.Paired}, Named: spec.NodeGroup.ID != "", removalState: s.removalState,
+	}
+}
+
+// fingerprint returns a short value that changes when the spec does.
+func (s Spec) fingerprint() string {
+	if len(s.Tags) == 0 {
+		s.Tags = nil
+	}
+	data, _ := json.Marshal(s) // strings and numbers always encode
+	sum := sha256.Sum256(data)
+	return hex.EncodeToString(sum[:8])
+}
+
+// stabilize returns the last state if the new one adds nothing to it. Kubernetes calls a controller
+// whenever its object changes, so a result that always differs would cause an endless loop.
+func (s reconcileState) stabilize(last reconcileState) reconcileState {
+	looked, untimed := last.Result.Looked, s
+	if untimed.Result.Looked = looked; !looked.IsZero() && s.Result.Looks == 0 && untimed.encode() == last.encode() {
+		return last
+	}
+	// A confirmation does count its reads, so only those that are due may count.
+	early := !s.Result.Looked.Before(looked) && s.Result.Looked.Before(looked.Add(last.Result.After))
+	if early && s.Result.Action == ActionConfirm && s.withoutCounts().encode() == last.withoutCounts().encode() {
+		return last
+	}
+	return s
+}
+
+// withoutCounts removes what changes with every call while a conclusion or a failure repeats.
+func (s reconcileState) withoutCounts() reconcileState {
+	r := &s.Result
+	r.Looked, r.Since, r.After, r.Looks, r.Message = time.Time{}, time.Time{}, 0, 0, "" // a message may contain a request ID
+	for _, d := range []*doubt{&s.Trouble, &s.Memory.Doubt, &s.Memory.Refused} {
+		d.Since, d.Looks = time.Time{}, min(d.Looks, 1)
+	}
+	return s
+}
