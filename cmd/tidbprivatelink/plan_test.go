@@ -39,3 +39,27 @@ func TestConnectedEndpointOfAPausedCluster(t *testing.T) {
 		}
 	})
 }
+
+func TestChangedTags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		f.run("connect orders --tag team=sales --tag owner=kept")
+		for _, step := range []struct {
+			line    string
+			code    int
+			differs bool
+		}{
+			{"plan", exitDone, true}, {"connect -q", exitDone, true}, {"plan --update-tags", exitPending, false}, {"connect --update-tags", exitDone, false},
+			{"plan --update-tags", exitDone, false}, {"connect", exitDone, false},
+		} {
+			r := f.run(step.line + " orders --tag team=finance")
+			if r.code != step.code || strings.Contains(r.log, "--update-tags") != step.differs || strings.Contains(r.out+r.log, `"sales"`) != step.differs {
+				t.Errorf("got %+v, want %+v", r, step)
+			}
+		}
+		if r := f.run("plan orders"); !strings.Contains(r.out, "owner=kept, team=finance") {
+			t.Errorf("%+v", r)
+		}
+	})
+}

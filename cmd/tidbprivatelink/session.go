@@ -78,9 +78,16 @@ func (a *app) connectTo(p parts) (*session, error) {
 		return nil, err
 	}
 	s.azure, s.tidb = azure, tidb
-	s.client, err = endpoint.NewClient(azure, tidb, &endpoint.ClientOptions{ConfirmAfter: s.real(confirmAfter), Progress: s.progress.event})
+	options := &endpoint.ClientOptions{ConfirmAfter: s.real(confirmAfter), Progress: s.progress.event}
+	if poll := s.real(pollFrequency); poll < pollFrequency { // the simulator's clock is accelerated
+		options.PollFrequency = poll
+	}
+	s.client, err = endpoint.NewClient(azure, tidb, options)
 	return &s, err
 }
 
 // confirmAfter is the default of [endpoint.ClientOptions].
 const confirmAfter = 2 * time.Minute
+
+// pollFrequency is the default of [endpoint.ClientOptions].
+const pollFrequency = 30 * time.Second
