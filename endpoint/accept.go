@@ -21,7 +21,9 @@ type AcceptOptions struct {
 // one gives an error that matches [ErrUnusable], because the API cannot edit it. One
 // that is DELETING or in a status that this package does not know gives an error as
 // well, after looks for [ClientOptions].ConfirmAfter.
-func (e *Endpoint) Accept(ctx context.Context, _ *AcceptOptions) error {
+func (e *Endpoint) Accept(ctx context.Context, _ *AcceptOptions) (err error) {
+	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Accept")
+	defer end(&err)
 	run, err := e.toward(ctx, accepting())
 	if err != nil {
 		return err
@@ -68,7 +70,9 @@ type WaitUntilActiveOptions struct {
 // [ClientOptions].ConfirmAfter. An unknown status does not end it. When it is
 // PENDING for longer than 10 minutes, an event says what to do about it, and so
 // does the error when ctx ends.
-func (e *Endpoint) WaitUntilActive(ctx context.Context, _ *WaitUntilActiveOptions) error {
-	_, err := e.toward(ctx, awaiting())
+func (e *Endpoint) WaitUntilActive(ctx context.Context, _ *WaitUntilActiveOptions) (err error) {
+	ctx, end := e.service.client.startSpan(ctx, "Endpoint.WaitUntilActive")
+	defer end(&err)
+	_, err = e.toward(ctx, awaiting())
 	return err
 }

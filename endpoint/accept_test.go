@@ -121,7 +121,7 @@ func TestAcceptRefuses(t *testing.T) {
 			if err := ep.Delete(t.Context(), nil); err != nil {
 				t.Fatal(err)
 			}
-		}, "create it with Client.Connect", endpoint.ErrNotFound},
+		}, "create the endpoint with Client.Connect", endpoint.ErrNotFound},
 		"gone behind TiDB Cloud's back": {func(t *testing.T, w *world, ep *endpoint.Endpoint) {
 			w.connect(t)
 			poller, err := w.azure.BeginDeletePrivateEndpoint(t.Context(), w.spec.EndpointID, nil)
@@ -202,7 +202,7 @@ func TestUnknownStatusIsWaitedOut(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		err := ep.WaitUntilActive(ctx, nil)
-		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "while it is FROZEN") {
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "while the endpoint was FROZEN") {
 			t.Errorf("error %v, want DeadlineExceeded that names the state", err)
 		}
 		if _, err := ep.ConnectionString(endpoint.FormatJDBC, nil); err == nil {

@@ -73,6 +73,11 @@ func TestTextsNameTerms(t *testing.T) {
 			parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
 			check(t, err)
 			ast.Inspect(parsed, func(n ast.Node) bool {
+				if method, ok := n.(*ast.CallExpr); ok {
+					if selector, ok := method.Fun.(*ast.SelectorExpr); ok && selector.Sel.Name == "startSpan" {
+						return false // spans are named after methods
+					}
+				}
 				literal, ok := n.(*ast.BasicLit)
 				if !ok || literal.Kind != token.STRING {
 					return true
@@ -124,9 +129,9 @@ func TestSavedAdvice(t *testing.T) {
 		}
 		words := map[endpoint.Term]string{endpoint.TermDisconnect: "the button Delete"}
 		for want, got := range map[string]string{
-			"delete it with the button Delete, then create and accept it again":                                                       failed.RemedyIn(words),
-			"delete it, then create and accept it again":                                                                              failed.RemedyIn(nil),
-			"delete it with Client.Disconnect, then create and accept it again, or set Spec.MaxReplacements to do this automatically": failed.Remedy,
+			"delete the endpoint with the button Delete, then create and accept it again":                                                          failed.RemedyIn(words),
+			"delete the endpoint, then create and accept it again":                                                                                 failed.RemedyIn(nil),
+			"delete the endpoint with Client.Disconnect, then create and accept it again, or set Spec.MaxReplacements to replace it automatically": failed.Remedy,
 		} {
 			if got != want {
 				t.Errorf("it says %q, want %q", got, want)

@@ -56,12 +56,14 @@ const maxSecondLooks = 200
 // Audit also reads each Active endpoint, and each registered endpoint that is not listed.
 //
 // Audit lists each subscription in full and sends TiDB Cloud one request for each
-// cluster, two for each of its node groups and one for each project, or more
+// cluster, two for each of its node groups, one to list the projects and one for each project, or more
 // where a list has several pages. A part of the scope that cannot be read is left out, with every conclusion that needs it, and
 // is named by an error that comes with the audit of the rest. The audit is nil only
 // if the scope is refused, with an error that matches [ErrInvalidArgument], or ctx
 // has ended.
-func (c *Client) Audit(ctx context.Context, scope AuditScope, options *AuditOptions) (*Audit, error) {
+func (c *Client) Audit(ctx context.Context, scope AuditScope, options *AuditOptions) (_ *Audit, err error) {
+	ctx, end := c.startSpan(ctx, "Client.Audit")
+	defer end(&err)
 	const op = "audit"
 	subscriptions, clusters := distinct(scope.SubscriptionIDs), distinct(scope.ClusterIDs)
 	switch {

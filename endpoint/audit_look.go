@@ -5,12 +5,16 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // auditing holds what an audit has read and found so far.
@@ -21,7 +25,7 @@ type auditing struct {
 	services      map[string]ServiceSnapshot      // by resource ID or alias in lower case
 	providers     map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
 	subscriptions []string                        // those that were listed in full, in lower case
-	projects      map[string]bool                 // of the clusters; "" if unknown
+	projects      map[string]bool                 // visible to the API key; "" if unknown
 	connections   byEndpoint
 	relisted      cache // connections by node group, for the second look
 
@@ -168,7 +172,7 @@ func (a *auditing) lookAtCluster(ctx context.Context, id string) error {
 		service := a.client.missingService(group)
 		connections, err := a.client.list(ctx, group)
 		if err == nil {
-			err = service.Refresh(ctx, nil)
+			err = service.refresh(ctx)
 		}
 		if err != nil {
 			problems = append(problems, err)
@@ -192,6 +196,7 @@ func (a *auditing) lookAtCluster(ctx context.Context, id string) error {
 // lookElsewhere reads what is registered with other clusters, so that Audit does not
 // call it unregistered. An API key that may not list them is no problem.
 func (a *auditing) lookElsewhere(ctx context.Context) {
+	a.problem(a.listProjects(ctx))
 	for _, project := range slices.Sorted(maps.Keys(a.projects)) {
 		connections, err := a.client.listAll(ctx, everywhere(), project)
 		if err != nil {
@@ -202,6 +207,29 @@ func (a *auditing) lookElsewhere(ctx context.Context) {
 		}
 		a.learn(slices.DeleteFunc(connections, a.inScope))
 	}
+}
+
+// listProjects adds every project that the API key can see to those of the audited clusters. It is not
+// an error if the key may not list projects, or if a gateway does not offer the list.
+func (a *auditing) listProjects(ctx context.Context) error {
+	if len(a.projects) == 0 {
+		return nil // no cluster could be read, which has already been reported
+	}
+	for pager := a.client.tidb.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: maxPageSize}); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		var response *azcore.ResponseError
+		if errors.Is(err, ErrPermission) || errors.As(err, &response) && response.StatusCode == http.StatusNotFound {
+			return nil
+		}
+		if err != nil {
+			return wrap("audit other projects", "", err)
+		}
+		for _, project := range page.Projects {
+			delete(a.projects, "") // the default project is among those listed
+			a.projects[project.ID] = true
+		}
+	}
+	return nil
 }
 
 func (a *auditing) learn(connections []Connection) {

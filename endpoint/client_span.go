@@ -6,6 +6,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/internal/version"
 )
 
@@ -32,7 +33,7 @@ func (c *Client) tracer() tracing.Tracer {
 // It does not use azcore's runtime.StartSpan, which would suppress the spans of the API calls.
 func (c *Client) startSpan(ctx context.Context, name string) (context.Context, func(*error)) {
 	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
-	return ctx, func(err *error) {
+	return pipeline.ExpectMissing(ctx), func(err *error) {
 		if *err != nil {
 			span.SetAttributes(tracing.Attribute{Key: "error.type", Value: string(CodeOf(*err))})
 			span.SetStatus(tracing.SpanStatusError, failure.Plain(problem(*err)))

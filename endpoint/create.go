@@ -19,7 +19,9 @@ type CreateEndpointOptions struct {
 // [ClientOptions].ConfirmAfter.
 //
 // If the context ends first, call again to go on: nothing is undone.
-func (s *EndpointService) CreateEndpoint(ctx context.Context, spec Spec, _ *CreateEndpointOptions) (*Endpoint, error) {
+func (s *EndpointService) CreateEndpoint(ctx context.Context, spec Spec, _ *CreateEndpointOptions) (_ *Endpoint, err error) {
+	ctx, end := s.client.startSpan(ctx, "EndpointService.CreateEndpoint")
+	defer end(&err)
 	spec = complete(spec)[0]
 	if err := spec.validate(); err != nil {
 		return nil, err
@@ -28,7 +30,7 @@ func (s *EndpointService) CreateEndpoint(ctx context.Context, spec Spec, _ *Crea
 		return nil, invalidArgument("node group", spec.NodeGroup.String(), "it differs from the endpoint service's node group "+s.group.String(), "leave it empty or use the service of that node group")
 	}
 	if s.Snapshot().Status != ServiceStatusActive {
-		if err := s.Refresh(ctx, nil); err != nil {
+		if err := s.refresh(ctx); err != nil {
 			return nil, err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 
@@ -137,9 +138,25 @@ func wrap(op, resource string, err error) error {
 	}
 	found := inner.Found
 	if inner.Resource != resource {
-		found = strings.TrimSpace(inner.Op+" "+inner.Resource) + ": " + found
+		found = strings.TrimSpace(phrase(inner)+" "+inner.Resource) + ": " + found
 	}
 	return &Error{Op: op, Origin: inner.Origin, Resource: resource, Found: found, Remedy: inner.Remedy, Advice: inner.Advice, Err: err}
+}
+
+// phrase returns the operation of an error in plain words. Package tidbcloud names its operations
+// after Go methods, such as BeginDeleteCluster.
+func phrase(e *Error) string {
+	if strings.Contains(e.Op, " ") {
+		return e.Op
+	}
+	var words strings.Builder
+	for i, r := range strings.TrimPrefix(e.Op, "Begin") {
+		if i > 0 && unicode.IsUpper(r) {
+			words.WriteByte(' ')
+		}
+		words.WriteRune(unicode.ToLower(r))
+	}
+	return words.String()
 }
 
 // fromClient reports whether err is about a request: wrap has put the client's

@@ -145,7 +145,7 @@ func TestSubnetOfAnotherSubscription(t *testing.T) {
 				w.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: other, ResourceGroup: w.spec.EndpointID.ResourceGroupName, Name: "any"})
 				w.spec.EndpointID.SubscriptionID = other
 				before := len(w.sim.Journal())
-				if err := connect(t.Context(), w); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "a different subscription from the endpoint") {
+				if err := connect(t.Context(), w); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "are in different subscriptions") {
 					t.Errorf("error %v, want ErrMismatch", err)
 				}
 				if n := w.writes(before); n != 0 {

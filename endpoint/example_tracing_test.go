@@ -12,9 +12,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The clients of both clouds give azcore's TracingProvider a span for each of their calls, and below
-// it one for each HTTP request. Here they are collected; for OpenTelemetry pass what
-// azotel.NewTracingProvider of azcore's module tracing/azotel returns.
+// Each operation of the client has a span. Its children are the API calls to both clouds, and their
+// children are the HTTP requests. This example prints the span names. For OpenTelemetry, pass the
+// provider that azotel.NewTracingProvider returns.
 func Example_tracing() {
 	var spans []string
 	provider := tracing.NewProvider(func(string, string) tracing.Tracer {
@@ -34,7 +34,7 @@ func Example_tracing() {
 		fmt.Println(err)
 		return
 	}
-	ctx := context.Background() // in a program, that of a span of its own, above all of these
+	ctx := context.Background()
 	if _, err := clouds.Client.Connect(ctx, clouds.Spec, nil); err != nil {
 		fmt.Println(err)
 	}
@@ -42,6 +42,7 @@ func Example_tracing() {
 		fmt.Println(span)
 	}
 	// Unordered output:
+	// Client.Connect
 	// Client.GetCluster
 	// HTTP GET
 	// Client.GetPrivateLinkService

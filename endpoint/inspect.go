@@ -60,7 +60,9 @@ const defaultPort = 4000
 // their names and addresses on this machine's network: without a resolver or a dialer in
 // the options, HostName or Reachable is Skipped. Those of a simulator.Network see the
 // simulated network.
-func (c *Client) Inspect(ctx context.Context, spec Spec, options *InspectOptions) (*Report, error) {
+func (c *Client) Inspect(ctx context.Context, spec Spec, options *InspectOptions) (_ *Report, err error) {
+	ctx, end := c.startSpan(ctx, "Client.Inspect")
+	defer end(&err)
 	return c.inspectFrom(ctx, thisMachine(), spec, options)
 }
 
@@ -124,7 +126,7 @@ func (in *inspecting) look(ctx context.Context, c *Client) {
 	service := c.serviceOf(group, cluster)
 	switch {
 	case err == nil:
-		err = service.Refresh(ctx, nil)
+		err = service.refresh(ctx)
 	case cluster.State == "":
 		in.clusterErr = err
 	}

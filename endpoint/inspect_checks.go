@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 func (in *inspecting) checkCluster() Check {
@@ -27,6 +28,8 @@ func (in *inspecting) checkCluster() Check {
 	text, gone := stopped(state)
 	remedy := failure.Text(text)
 	switch {
+	case state == tidbcloud.ClusterStateResuming:
+		remedy = "wait until the cluster has resumed"
 	case remedy == "":
 		return passed(name, string(state))
 	case gone != nil:
@@ -108,7 +111,7 @@ func (in *inspecting) unworkable() string {
 	switch unconnected := in.unconnected(); {
 	case errors.Is(in.clusterErr, ErrNotFound):
 		return "there is no such cluster"
-	case stopping != "":
+	case stopping != "", in.service.ClusterState == tidbcloud.ClusterStateResuming:
 		return "the cluster is " + string(in.service.ClusterState)
 	case unconnected != "":
 		return unconnected

@@ -384,7 +384,7 @@ func TestInspectSaysWhenToCallSupport(t *testing.T) {
 				if got := remedy(time.Time{}); !strings.HasPrefix(got, test.patience) {
 					t.Errorf("at first: %q, want %q", got, test.patience)
 				}
-				if got, want := remedy(start.Add(-time.Hour)), "it has been "+test.word+" for 1h0m, and 10m is usually enough"; !strings.Contains(got, want) {
+				if got, want := remedy(start.Add(-time.Hour)), "the status has been "+test.word+" for 1h0m, and 10m is usually enough"; !strings.Contains(got, want) {
 					t.Errorf("as the caller knows: %q, want %q", got, want)
 				}
 				time.Sleep(10*time.Minute - time.Since(start))
@@ -392,7 +392,7 @@ func TestInspectSaysWhenToCallSupport(t *testing.T) {
 					t.Errorf("after 10 minutes: %q, want %q", got, test.patience)
 				}
 				time.Sleep(2 * time.Minute)
-				if got, want := remedy(time.Time{}), "submit a TiDB Cloud support ticket for cluster "+w.cluster.ClusterID+" and node group "+w.cluster.NodeGroupID+": it has been "+test.word+" for 12m"; !strings.HasPrefix(got, want) {
+				if got, want := remedy(time.Time{}), "submit a TiDB Cloud support ticket for cluster "+w.cluster.ClusterID+" and node group "+w.cluster.NodeGroupID+": the status has been "+test.word+" for 12m"; !strings.HasPrefix(got, want) {
 					t.Errorf("after 12 minutes: %q, want %q", got, want)
 				}
 			})

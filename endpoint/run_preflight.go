@@ -87,8 +87,7 @@ func rejected(err error) bool {
 // exhausted reports whether TiDB Cloud refuses because of a quota, which waiting does
 // not change: google.rpc.Code 8 (described) with another status than 429.
 func exhausted(err error) bool {
-	var refused *azcore.ResponseError
-	return errors.As(err, &refused) && refused.ErrorCode == "8" && refused.StatusCode != http.StatusTooManyRequests
+	return errors.Is(err, CodeQuotaExceeded)
 }
 
 // anyAddress returns an address that Azure could assign from a subnet.

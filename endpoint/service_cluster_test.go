@@ -104,11 +104,11 @@ func TestConnectToAClusterThatChanges(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
-		const state = "the cluster is MODIFYING"
+		const state = "MODIFYING"
 		if _, err := w.client.Connect(ctx, w.spec, nil); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), state) {
 			t.Errorf("after 10 minutes: %v, want %q", err, state)
 		}
-		if last := w.events[len(w.events)-1]; last.Step != endpoint.StepService || last.Message != state {
+		if last := w.events[len(w.events)-1]; last.Step != endpoint.StepService || last.Message != "the cluster is "+state {
 			t.Errorf("the last event is %+v", last)
 		}
 		before := asked.total.Load()

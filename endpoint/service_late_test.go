@@ -56,7 +56,7 @@ func TestServiceThatIsLate(t *testing.T) {
 		defer cancel()
 		start := time.Now()
 		err := w.service(t).WaitUntilActive(ctx, nil)
-		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "it has been Creating for 12m") {
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "the status has been Creating for 12m") {
 			t.Errorf("%v, want DeadlineExceeded and the age", err)
 		}
 		var told []time.Duration
@@ -120,7 +120,7 @@ func TestEndpointThatIsLate(t *testing.T) {
 			t.Errorf("after 8 minutes: %v", err)
 		}
 		err := wait(7 * time.Minute)
-		want := "submit a TiDB Cloud support ticket for cluster " + w.cluster.ClusterID + " and node group " + w.cluster.NodeGroupID + ": it has been Pending for 15m"
+		want := "submit a TiDB Cloud support ticket for cluster " + w.cluster.ClusterID + " and node group " + w.cluster.NodeGroupID + ": the status has been Pending for 15m"
 		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), want) {
 			t.Errorf("after 15 minutes: %v, want %q", err, want)
 		}

@@ -24,7 +24,7 @@ func TestUnknownServiceStatusIsWaitedOut(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		err := service.WaitUntilActive(ctx, nil)
-		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "while it is RESTING") || !strings.Contains(err.Error(), "support ticket") {
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "while the endpoint service was RESTING") || !strings.Contains(err.Error(), "support ticket") {
 			t.Errorf("error %v, want DeadlineExceeded that names the state", err)
 		}
 	})

@@ -20,7 +20,9 @@ type VerifyOptions struct {
 // Verify takes the first half of step 3: it checks everything that must be true before
 // the endpoint is accepted, and changes nothing. The error is nil unless the context
 // ended; anything else that goes wrong is a failed check.
-func (e *Endpoint) Verify(ctx context.Context, options *VerifyOptions) (*Report, error) {
+func (e *Endpoint) Verify(ctx context.Context, options *VerifyOptions) (_ *Report, err error) {
+	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Verify")
+	defer end(&err)
 	address := e.Snapshot().PrivateIPAddress
 	if options != nil && options.PrivateIPAddress != "" {
 		address = options.PrivateIPAddress
@@ -32,7 +34,9 @@ func (e *Endpoint) Verify(ctx context.Context, options *VerifyOptions) (*Report,
 // resource ID and an address as a person types them. It reports every check.
 //
 // Deprecated: use [EndpointService.Endpoint], then [Endpoint.Verify] with the address in its options.
-func (s *EndpointService) Verify(ctx context.Context, resourceID, privateIPAddress string, _ *VerifyOptions) (*Report, error) {
+func (s *EndpointService) Verify(ctx context.Context, resourceID, privateIPAddress string, _ *VerifyOptions) (_ *Report, err error) {
+	ctx, end := s.client.startSpan(ctx, "EndpointService.Verify")
+	defer end(&err)
 	v := &verification{group: s.group, resourceID: resourceID, address: privateIPAddress}
 	v.look(ctx, s)
 	report := &Report{ResourceID: resourceID, Service: v.service, Endpoint: v.endpoint}
@@ -86,7 +90,7 @@ type verification struct {
 func (v *verification) look(ctx context.Context, s *EndpointService) {
 	// A service of its own, because Verify does not even change s.
 	fresh := &EndpointService{client: s.client, group: s.group, project: s.project}
-	v.serviceErr = fresh.Refresh(ctx, nil)
+	v.serviceErr = fresh.refresh(ctx)
 	v.service = fresh.Snapshot()
 	id, err := privatelink.ParsePrivateEndpointID(v.resourceID)
 	if v.idErr = err; err != nil {

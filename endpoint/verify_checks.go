@@ -33,6 +33,8 @@ func (v *verification) checkProvisioned() Check {
 		return failedBy(name, v.azureErr)
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateSucceeded:
 		return passed(name, state)
+	case v.verdict.ready:
+		return passed(name, "the last operation on the private endpoint is "+state+", which does not affect its connection")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateFailed, v.azure.ProvisioningState == privatelink.ProvisioningStateCanceled:
 		return failed(name, state, "repeat the creation request to repair the private endpoint[; {Client.Connect} does this]")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateDeleting && v.listed():

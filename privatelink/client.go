@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -64,6 +65,13 @@ type ClientOptions struct {
 	// ended the wait. A request that is not answered within Retry.TryTimeout is sent again; 0
 	// means one minute, less than zero no limit. One that gets 401 is sent again once, with a
 	// new token.
+	//
+	// Retry.TryTimeout also limits each attempt to get a token, unless the credential has an
+	// Authenticate method, as azidentity's device code and browser credentials do. A person then
+	// has as much time to sign in as the caller's context allows.
+	//
+	// APIVersion selects the version of Microsoft.Network only. If it is empty and a region does not
+	// offer the default version yet, the client falls back to version 2024-05-01.
 	arm.ClientOptions
 }
 
@@ -77,7 +85,10 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	if options == nil {
 		options = &ClientOptions{}
 	}
-	renewable := &renewableCredential{inner: credential, timeout: time.Duration(pipeline.NewTimeoutPolicy(options.Retry.TryTimeout))}
+	renewable := &renewableCredential{inner: credential}
+	if !interactive(reflect.ValueOf(credential)) {
+		renewable.timeout = time.Duration(pipeline.NewTimeoutPolicy(options.Retry.TryTimeout))
+	}
 	client := &Client{
 		credential:    &sharedToken{inner: renewable},
 		options:       options.ClientOptions,
@@ -85,13 +96,15 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	}
 	guard := &endpointPolicy{}
 	client.options.PerCallPolicies = slices.Concat(
-		[]policy.Policy{guard, renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
+		[]policy.Policy{guard, versionPolicy(options.APIVersion), renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
 	// The time limit of a try must not include waiting, so it comes after the wait.
 	client.options.PerRetryPolicies = slices.Concat([]policy.Policy{
 		pipeline.ThrottlePolicy{Retry: options.Retry, NewError: runtime.NewResponseError},
 		pipeline.NewTimeoutPolicy(options.Retry.TryTimeout),
 	}, options.PerRetryPolicies)
 	client.options.Retry.TryTimeout = 0
+	client.options.APIVersion = "" // azcore would send it to every resource provider
+	client.options.TracingProvider = pipeline.Tracing(options.TracingProvider)
 	client.options.Transport = pipeline.NewTransport(options.Transport, maxReplySize)
 	raw, err := arm.NewClient(moduleName, version.Module, client.credential, &client.options)
 	if err != nil {

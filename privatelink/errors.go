@@ -25,8 +25,8 @@ var (
 	// that says something else, or nothing, as a proxy's does, is another error: the
 	// resource may exist. So is one about an operation that Azure has forgotten.
 	ErrNotFound = failure.ErrNotFound
-	// ErrAuthentication: Azure replied 401, because the credential's token is not
-	// accepted, or demands more than the credential can show by itself. People who use the
+	// ErrAuthentication: the credential cannot get a token, for example because its secret has
+	// expired, or Azure responded with 401, or Azure requires a second factor. People who use the
 	// Azure CLI need a second factor for writes, service principals do not (documented). The
 	// remedy is then the command that azidentity names.
 	ErrAuthentication = failure.ErrAuthentication
@@ -51,6 +51,7 @@ var (
 	//     may last for 20 minutes after a deletion (documented);
 	//   - no reply, while the caller's context lasts, or one that is not Azure's, such as a
 	//     proxy's page with status 403 or a 404 without a code;
+	//   - an outage of Microsoft Entra ID, or a sign-in that gets no response;
 	//   - a reply about another resource than the one that was asked for.
 	ErrTemporary = failure.ErrTemporary
 )
@@ -206,6 +207,7 @@ func newError(op, resource string, err error) error {
 	if isPage || temporary(reply, body) {
 		cause = failure.Mark(ErrTemporary, cause)
 	}
+	cause = withCode(cause, reply, body)
 	var again *pipeline.RefusedError
 	if errors.As(err, &again) && again.Note() != "" {
 		found = strings.TrimRight(found, ": ") + ", " + again.Note()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"time"
 
@@ -58,13 +57,15 @@ func (c *renewableCredential) GetToken(ctx context.Context, options policy.Token
 		}
 	}
 	token, err := c.try(ctx, options)
-	var fault net.Error
-	switch {
-	case err == nil, ctx.Err() != nil:
-	case errors.As(err, &fault):
-		err = failure.Mark(ErrTemporary, err)
-	case options.Claims != "": // azcore forwards the claims challenge from Azure's response
-		err = &challengeError{err}
+	if err != nil && ctx.Err() == nil {
+		failed := newSignInError(err)
+		if options.Claims != "" && (!failed.temporary || failed.uncertain) { // azcore forwards the claims challenge from Azure's response
+			return token, &challengeError{err}
+		}
+		return token, failed
+	}
+	if err != nil && !errors.Is(err, ctx.Err()) {
+		err = failure.Mark(ctx.Err(), err) // azidentity keeps only the text of a context error
 	}
 	return token, err
 }
@@ -79,8 +80,8 @@ func (c *renewableCredential) try(ctx context.Context, options policy.TokenReque
 		unanswered := limited.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !unanswered {
-			break
+			return token, err
 		}
 	}
-	return token, err
+	return token, failure.Mark(errTokenTimeout, err)
 }

@@ -15,6 +15,9 @@ import (
 // remedy returns what to do about an error reply: by its code, else by the first known code
 // among its details, else by its status.
 func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
+	if reply.StatusCode == http.StatusUnauthorized && reply.ErrorCode == "RequestDisallowedByAzure" {
+		return "sign in to Azure again with multifactor authentication, then retry"
+	}
 	if text := remedyByCode(reply.ErrorCode); text != "" {
 		return text
 	}
@@ -100,6 +103,16 @@ func remedyWithoutReply(err error) failure.Advice {
 // remedyByCode is the table of what a user can do about Azure's error codes. Codes without
 // a mark are recorded or documented.
 func remedyByCode(code string) failure.Advice {
+	switch codeOfAzure(code) {
+	case failure.CodeRegionNotAllowed:
+		return "no role can lift this restriction; use a subscription that may deploy to the cluster's region, or ask Azure support for access to the region"
+	case failure.CodeDenyAssignment:
+		return "no role overrides a deny assignment; ask the owner of the deployment stack or managed application that created it to make the change, or to exclude your identity from the deny settings"
+	case failure.CodeSubscriptionDisabled:
+		return "reactivate the subscription on its page in the Azure portal, or use another subscription"
+	case failure.CodeAPIVersionUnsupported:
+		return "in Go, set APIVersion in the client options to a Microsoft.Network version that the error lists; if the error does not list the region, use a region that supports private endpoints"
+	}
 	switch code {
 	// The references of a new endpoint.
 	case "InvalidResourceReference":
@@ -118,7 +131,7 @@ func remedyByCode(code string) failure.Advice {
 	// The subnet and its addresses.
 	case "SubnetIsFull":
 		return "use a subnet that has a free IP address, or expand this subnet's address range"
-	case "PrivateIPAddressIsAllocated":
+	case "PrivateIPAddressIsAllocated", "PrivateIPAddressInUse":
 		return "choose a different private IP address, or omit the address to let Azure assign one"
 	case "PrivateIPAddressNotInSubnet":
 		return "choose a private IP address within the subnet's address range"

@@ -94,6 +94,7 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 
 	core := options.ClientOptions
 	core.Transport = pipeline.NewTransport(options.Transport, maxReplySize)
+	core.TracingProvider = pipeline.Tracing(options.TracingProvider)
 	throttle := pipeline.ThrottlePolicy{Retry: core.Retry, NewError: responseError}
 	timeout := pipeline.NewTimeoutPolicy(core.Retry.TryTimeout)
 	core.Retry.TryTimeout = 0

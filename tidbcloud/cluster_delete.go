@@ -6,6 +6,8 @@ import (
 	"net/http"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // BeginDeleteClusterOptions are the optional parameters of
@@ -41,8 +43,9 @@ func (c *Client) BeginDeleteCluster(ctx context.Context, clusterID string, optio
 }
 
 func (c *Client) lookForDeletedCluster(ctx context.Context, op string, t watched) (*http.Response, outcome[DeleteClusterResponse], error) {
-	cluster, resp, err := c.getCluster(ctx, op, t.ClusterID)
-	if errors.Is(err, ErrNotFound) {
+	cluster, resp, err := c.getCluster(pipeline.ExpectMissing(ctx), op, t.ClusterID)
+	// The key was allowed to delete the cluster, so a 403 suggests that the cluster is gone.
+	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrPermission) && c.clusterUnlisted(ctx, t.ClusterID, true) {
 		return rawResponse(err), outcome[DeleteClusterResponse]{done: true}, nil
 	}
 	if err != nil {

@@ -1,6 +1,7 @@
 package tidbcloud
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,9 +17,10 @@ import (
 // Sentinels that errors of this package match with errors.Is. They are those of
 // packages privatelink and endpoint too.
 var (
-	// ErrNotFound: no such resource, or none visible to the API key. A 404 without the
-	// code that every error of the API has (described), as a proxy's, is another error:
-	// the resource may exist.
+	// ErrNotFound: no such resource, or none visible to the API key. A 404 without a code of
+	// TiDB Cloud's own may come from a gateway, and a deleted resource may give 500 or 403
+	// (reported). In these cases the client lists the parent resource, and the error matches
+	// ErrNotFound only if the list omits the resource. A 403 for a cluster stays ErrPermission.
 	ErrNotFound = failure.ErrNotFound
 	// ErrPermission: the API key may not do this. A page with status 403, which a proxy
 	// sends, is another error.
@@ -69,10 +71,9 @@ var (
 // code. Package endpoint lists the codes and exports a sentinel for each of them.
 //
 // If the service refused, the *azcore.ResponseError is reached with errors.As: its
-// ErrorCode is the code in the reply's body, a small google.rpc.Code (API
-// description) or an eight-digit TiDB Cloud code such as 49900007 (documented),
-// and the header X-Debug-Trace-Id of its RawResponse is what TiDB Cloud's support
-// asks for.
+// ErrorCode is TiDB Cloud's eight-digit code, such as 49900007, wherever the body has it, or a
+// small google.rpc.Code. It is empty if the body only repeats the HTTP status. The header
+// X-Debug-Trace-Id of its RawResponse is what TiDB Cloud's support asks for.
 type Error = failure.Error
 
 // sentinelOf returns the sentinel of a reply, or nil. A specific status decides; for any
@@ -99,15 +100,15 @@ func sentinelOf(status, code int) error {
 		return nil
 	}
 	switch code {
-	case 16, 49900001: // UNAUTHENTICATED (documented)
+	case rpcUnauthenticated:
 		return ErrAuthentication
-	case 7, 49900003: // PERMISSION_DENIED (documented)
+	case rpcPermissionDenied, codeForbidden:
 		return ErrPermission
-	case 5: // NOT_FOUND (assumed)
+	case rpcNotFound, codeNotFound:
 		return ErrNotFound
-	case 8, 49900007: // RESOURCE_EXHAUSTED (described)
+	case rpcResourceExhausted, codeRateLimited:
 		return ErrRateLimited
-	case 3: // INVALID_ARGUMENT
+	case rpcInvalidArgument:
 		return ErrInvalidArgument
 	}
 	if status == http.StatusBadRequest {
@@ -121,11 +122,30 @@ func temporary(resp *http.Response, code int) bool {
 	status := resp.StatusCode
 	if status >= 400 && status < 500 {
 		switch code {
-		case 4, 10, 14, 49900007: // DEADLINE_EXCEEDED, ABORTED, UNAVAILABLE; the rate limit (described)
+		case rpcDeadlineExceeded, rpcAborted, rpcUnavailable, codeRateLimited:
 			return true
 		}
 	}
 	return failure.TemporaryStatus(status) || status == http.StatusNotFound && code == 0 || code == codeOfPage
+}
+
+// specificCode returns the error code of a response if its sentinel does not imply one, or nil.
+func specificCode(resp *http.Response, code int) error {
+	status := resp.StatusCode
+	clientError := status >= 400 && status < 500 && status != http.StatusTooManyRequests
+	switch {
+	case clientError && code == rpcResourceExhausted:
+		return failure.CodeQuotaExceeded
+	case clientError && code == rpcFailedPrecondition:
+		return failure.CodeNotReady
+	case clientError && code == rpcAborted:
+		return failure.CodeOperationInProgress
+	case sentinelOf(status, code) != nil, temporary(resp, code), succeeded(resp):
+		return nil
+	case code == rpcAlreadyExists, status == http.StatusConflict:
+		return failure.CodeAlreadyExists
+	}
+	return failure.CodeRequestRejected
 }
 
 const remedyNotTheAPI = "check that the TiDB Cloud Dedicated API URL[ in {tidbcloud.ClientOptions.Endpoint}] is correct and that no proxy is intercepting requests"
@@ -150,11 +170,13 @@ func newError(op call, err error) *Error {
 		} else if errors.As(err, &limited) {
 			e.Err = errors.Join(refused, limited)
 		}
-		code, message := parseErrorBody(refused.RawResponse)
-		describeReply(e, refused.RawResponse, code, message, again)
-		failure.Advise(e, remedyForReply(op, refused.RawResponse, code))
+		body := parseErrorBody(refused.RawResponse)
+		describeReply(e, refused.RawResponse, body, again)
+		failure.Advise(e, remedyForReply(op, refused.RawResponse, body.cause()))
+	case errors.Is(err, errMD5Forbidden):
+		e.Err, e.Remedy = failure.Mark(ErrAuthentication, err), "run the program with GODEBUG=fips140=on instead of fips140=only"
 	case errors.As(err, &unusable):
-		describeReply(e, unusable.resp, 0, e.Found, nil)
+		describeReply(e, unusable.resp, errorBody{message: e.Found}, nil)
 		failure.Advise(e, remedyNotTheAPI)
 		if op.creates && succeeded(unusable.resp) {
 			e.Remedy = remedyMayExist
@@ -177,22 +199,23 @@ func newError(op call, err error) *Error {
 
 // describeReply fills in what a reply says: its status, the message, how often it
 // came, the code and the trace ID, and the sentinel that it stands for.
-func describeReply(e *Error, resp *http.Response, code int, message string, again *pipeline.RefusedError) {
-	e.Found = fmt.Sprintf("%d %s: %s", resp.StatusCode, http.StatusText(resp.StatusCode), message)
+func describeReply(e *Error, resp *http.Response, body errorBody, again *pipeline.RefusedError) {
+	e.Found = fmt.Sprintf("%d %s: %s", resp.StatusCode, http.StatusText(resp.StatusCode), body.message)
 	var notes []string
 	if again != nil && again.Note() != "" {
 		notes = append(notes, again.Note())
 	}
-	if code > 0 {
-		notes = append(notes, fmt.Sprintf("code %d", code))
+	if body.code > 0 {
+		notes = append(notes, fmt.Sprintf("code %d", body.code))
 	}
-	if trace := excerpt(resp.Header.Get(headerTraceID)); trace != "" {
+	if trace := excerpt(cmp.Or(resp.Header.Get(headerTraceID), body.requestID)); trace != "" {
 		notes = append(notes, "trace ID "+trace)
 	}
 	if len(notes) > 0 {
 		e.Found += " (" + strings.Join(notes, ", ") + ")"
 	}
-	e.Err = failure.Mark(sentinelOf(resp.StatusCode, code), e.Err)
+	code := body.cause()
+	e.Err = failure.Mark(specificCode(resp, code), failure.Mark(sentinelOf(resp.StatusCode, code), e.Err))
 	if temporary(resp, code) {
 		e.Err = failure.Mark(ErrTemporary, e.Err)
 	}

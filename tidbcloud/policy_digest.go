@@ -1,6 +1,7 @@
 package tidbcloud
 
 import (
+	"crypto/md5"
 	"errors"
 	"fmt"
 	"net/http"
@@ -63,7 +64,7 @@ func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
 	session := p.session
 	p.mu.Unlock()
 
-	resp, err := p.send(req, session)
+	resp, err := p.send(req.WithContext(pipeline.Expect(req.Raw().Context(), isChallenge)), session)
 	if err != nil || resp.StatusCode != http.StatusUnauthorized || len(resp.Header.Values("WWW-Authenticate")) == 0 {
 		return resp, err
 	}
@@ -75,6 +76,12 @@ func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
 		return nil, err
 	}
 	return p.send(req, p.adopt(challenge))
+}
+
+// isChallenge reports whether a response asks for a signature that the policy can provide.
+func isChallenge(resp *http.Response) bool {
+	_, err := usableChallenge(resp.Header)
+	return resp.StatusCode == http.StatusUnauthorized && err == nil
 }
 
 // adopt makes challenge the current one and returns its session. A nonce that is already in
@@ -121,15 +128,22 @@ func (p *digestPolicy) send(req *policy.Request, session *digestSession) (*http.
 // the service asks for.
 func usableChallenge(header http.Header) (*digest.Challenge, error) {
 	var refusals []string
+	var forbidden bool
 	for _, value := range header.Values("WWW-Authenticate") {
 		challenge, err := parseChallenge(value)
 		if err == nil {
 			return challenge, nil
 		}
 		refusals = append(refusals, err.Error())
+		forbidden = forbidden || errors.Is(err, errMD5Forbidden)
+	}
+	if forbidden {
+		return nil, errMD5Forbidden
 	}
 	return nil, fmt.Errorf("unsupported authentication challenge from the server: %s", strings.Join(refusals, "; "))
 }
+
+var errMD5Forbidden = errors.New("the API requires HTTP Digest authentication with MD5, which Go forbids in FIPS 140-only mode")
 
 func parseChallenge(value string) (*digest.Challenge, error) {
 	if !digest.IsDigest(value) {
@@ -141,7 +155,12 @@ func parseChallenge(value string) (*digest.Challenge, error) {
 		return nil, err
 	}
 	switch strings.ToUpper(challenge.Algorithm) {
-	case "", "MD5", "SHA-256":
+	case "", "MD5":
+		// In FIPS 140-only mode, Write returns an error and Sum panics.
+		if _, err := md5.New().Write(nil); err != nil {
+			return nil, errMD5Forbidden
+		}
+	case "SHA-256":
 	default:
 		return nil, fmt.Errorf("algorithm %q is not supported", challenge.Algorithm)
 	}

@@ -23,6 +23,9 @@ type resendPolicy struct{}
 // Do implements policy.Policy.
 func (resendPolicy) Do(req *policy.Request) (*http.Response, error) {
 	resp, err := req.Next()
+	if err == nil && claimsMissing(resp) {
+		return resp, &missingError{resp}
+	}
 	if !uncertain(resp, err) {
 		return resp, err
 	}

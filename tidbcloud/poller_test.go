@@ -91,7 +91,7 @@ func TestPollers(t *testing.T) {
 		{"create, deleting", pollCreateConnection, []reply{pending, pending, deleting}, "", tidbcloud.ErrFailed, "DELETING", 30 * time.Second},
 		{"create, gone", pollCreateConnection, []reply{pending, notFound}, "", tidbcloud.ErrNotFound, "was deleted", 0},
 		{"create, gone is failed", pollCreateConnection, []reply{pending, notFound}, "", tidbcloud.ErrFailed, "was deleted", 0},
-		{"create, forbidden", pollCreateConnection, []reply{pending, refuse(http.StatusForbidden, "{}")}, "", tidbcloud.ErrPermission, "403", 0},
+		{"create, forbidden", pollCreateConnection, []reply{pending, forbidden, forbidden, forbidden}, "", tidbcloud.ErrPermission, "403", 0},
 		{"wait", pollWait, []reply{pending, pending, active}, "ACTIVE", nil, "", 30 * time.Second},
 		{"wait for nothing", pollWait, []reply{notFound}, "", tidbcloud.ErrNotFound, "404", 0},
 		{"delete", pollDeleteConnection, []reply{{Body: "{}"}, deleting, deleting, notFound}, "", nil, "", time.Minute},
@@ -129,7 +129,7 @@ func TestPollers(t *testing.T) {
 // TestPollAgainAfterError checks that an error while polling loses nothing.
 func TestPollAgainAfterError(t *testing.T) {
 	t.Parallel()
-	service := replies(inState("PENDING"), refuse(http.StatusForbidden, "{}"), inState("ACTIVE"))
+	service := replies(inState("PENDING"), forbidden, forbidden, forbidden, inState("ACTIVE"))
 	poller, err := newClient(t, service).BeginCreatePrivateEndpointConnection(t.Context(), clusterID, nodeGroupID, parameters, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,8 @@ import (
 	"net/http"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // BeginDeletePrivateEndpointConnectionOptions are the optional parameters of
@@ -23,8 +25,8 @@ type DeletePrivateEndpointConnectionResponse struct {
 }
 
 // BeginDeletePrivateEndpointConnection deletes a connection from TiDB Cloud. The private
-// endpoint itself stays. The poller is done when the connection is gone, that is when the
-// service replies 404 (assumed). Unknown IDs give an error that matches [ErrNotFound].
+// endpoint itself stays. The poller is done when the connection is gone, as defined for
+// [ErrNotFound]. Unknown IDs give an error that matches [ErrNotFound].
 func (c *Client) BeginDeletePrivateEndpointConnection(ctx context.Context, clusterID, nodeGroupID, connectionID string, options *BeginDeletePrivateEndpointConnectionOptions) (*runtime.Poller[DeletePrivateEndpointConnectionResponse], error) {
 	const name = "BeginDeletePrivateEndpointConnection"
 	handler := &pollHandler[DeletePrivateEndpointConnectionResponse]{
@@ -46,7 +48,7 @@ func (c *Client) BeginDeletePrivateEndpointConnection(ctx context.Context, clust
 }
 
 func (c *Client) lookForDeletedConnection(ctx context.Context, op string, t watched) (*http.Response, outcome[DeletePrivateEndpointConnectionResponse], error) {
-	_, resp, err := c.getConnection(ctx, op, t)
+	_, resp, err := c.getConnection(pipeline.ExpectMissing(ctx), op, t)
 	if errors.Is(err, ErrNotFound) {
 		return rawResponse(err), outcome[DeletePrivateEndpointConnectionResponse]{done: true}, nil
 	}

@@ -11,6 +11,8 @@ import (
 	"net/url"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // call is one request to the API.
@@ -31,7 +33,16 @@ type call struct {
 // do sends a request and returns its reply if that is a 2xx, or else an [*Error].
 func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) {
 	ctx, endSpan := runtime.StartSpan(ctx, "Client."+op.name, c.azure.Tracer(), nil)
-	defer func() { endSpan(err) }()
+	defer func() {
+		if pipeline.ExpectsMissing(ctx) && (errors.Is(err, ErrNotFound) || op.answeredBy(rawResponse(err))) {
+			endSpan(nil)
+		} else {
+			endSpan(err)
+		}
+	}()
+	if pipeline.ExpectsMissing(ctx) {
+		ctx = pipeline.Expect(ctx, func(resp *http.Response) bool { return claimsMissing(resp) || op.answeredBy(resp) })
+	}
 
 	base := c.base
 	if op.iam {
@@ -60,6 +71,10 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 	if op.unsure != nil {
 		*op.unsure = req.OperationValue(&mayHaveRun{})
 	}
+	var final *missingError
+	if errors.As(err, &final) {
+		resp, err = final.resp, nil
+	}
 	if err != nil {
 		return nil, newError(op, err)
 	}
@@ -69,12 +84,18 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 		}
 		return resp, nil
 	}
-	failed := newError(op, responseError(resp))
+	failed := c.confirmMissing(ctx, op, resp)
 	if op.method == http.MethodDelete && errors.Is(failed, ErrNotFound) && req.OperationValue(&mayHaveRun{}) {
 		// An earlier try of the request deleted it, and the reply was lost.
 		return resp, nil
 	}
 	return nil, failed
+}
+
+// answeredBy reports whether resp is the negative result of a validation. That is normal for a private
+// endpoint that has not been created yet, so it is not an error in a trace.
+func (op call) answeredBy(resp *http.Response) bool {
+	return resp != nil && op.query.Has("validateOnly") && (resp.StatusCode == http.StatusBadRequest || resp.StatusCode == http.StatusConflict)
 }
 
 // fetch sends a request and decodes the reply into a T.
@@ -110,8 +131,8 @@ func decode(resp *http.Response, value any) error {
 	// A null would decode as an empty resource.
 	if !bytes.HasPrefix(bytes.TrimLeft(payload, " \t\r\n"), []byte("{")) {
 		found := "the response is not a JSON object"
-		if code, message := parseErrorBody(resp); code == codeOfPage {
-			found = message
+		if body := parseErrorBody(resp); body.code == codeOfPage {
+			found = body.message
 		}
 		return &replyError{resp: resp, err: errors.New(found)}
 	}

@@ -92,6 +92,9 @@ func replies(rs ...reply) *script {
 // refuse is the service's error body.
 func refuse(status int, body string) reply { return reply{Status: status, Body: body} }
 
+// forbidden also answers the two lists that the client requests after a 403 for a connection.
+var forbidden = refuse(http.StatusForbidden, "{}")
+
 var notFound = refuse(http.StatusNotFound, `{"code":5,"message":"not found","details":[]}`)
 
 func newCredential(t testing.TB) *tidbcloud.Credential {

@@ -1,0 +1,37 @@
+package integration
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+type transportFunc func(*http.Request) (*http.Response, error)
+
+func (f transportFunc) Do(req *http.Request) (*http.Response, error) { return f(req) }
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// cloudsWith returns simulated clouds in which TiDB Cloud behaves as specified.
+func cloudsWith(t *testing.T, behavior simulator.TiDBCloudBehavior) *endpointtest.Clouds {
+	t.Helper()
+	clouds, err := endpointtest.New(nil)
+	check(t, err)
+	check(t, clouds.Simulator.SetTiDBCloudBehavior(behavior))
+	return clouds
+}
+
+func connect(t *testing.T, clouds *endpointtest.Clouds) *endpoint.Endpoint {
+	t.Helper()
+	ep, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil)
+	check(t, err)
+	return ep
+}

@@ -1,0 +1,86 @@
+package integration
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// recorder collects the names of root spans and of spans with an error status.
+type recorder struct {
+	mu            sync.Mutex
+	roots, failed []string
+}
+
+func (r *recorder) add(list *[]string, name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	*list = append(*list, name)
+}
+
+func traced(t *testing.T) (*endpointtest.Clouds, *recorder) {
+	type inSpan struct{}
+	r := &recorder{}
+	start := func(ctx context.Context, name string, _ *tracing.SpanOptions) (context.Context, tracing.Span) {
+		if ctx.Value(inSpan{}) == nil {
+			r.add(&r.roots, name)
+		}
+		return context.WithValue(ctx, inSpan{}, true), tracing.NewSpan(tracing.SpanImpl{SetStatus: func(status tracing.SpanStatus, _ string) {
+			if status == tracing.SpanStatusError {
+				r.add(&r.failed, name)
+			}
+		}})
+	}
+	provider := tracing.NewProvider(func(_, _ string) tracing.Tracer { return tracing.NewTracer(start, nil) }, nil)
+	clouds, err := endpointtest.New(&endpointtest.Options{ClientOptions: azcore.ClientOptions{TracingProvider: provider}})
+	check(t, err)
+	return clouds, r
+}
+
+func TestHealthyOperationIsOneTraceWithoutErrors(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusNotFound, http.StatusInternalServerError} {
+		synctest.Test(t, func(t *testing.T) {
+			clouds, spans := traced(t)
+			check(t, clouds.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: status}))
+			ctx, client, spec := t.Context(), clouds.Client, clouds.Spec
+			_, err := client.Plan(ctx, spec, nil)
+			check(t, err)
+			check(t, connect(t, clouds).Refresh(ctx, nil))
+			_, err = client.Inspect(ctx, spec, nil)
+			check(t, err)
+			_, err = client.Audit(ctx, endpoint.AuditScope{SubscriptionIDs: []string{spec.SubnetID.SubscriptionID}, ClusterIDs: []string{spec.NodeGroup.Cluster}}, nil)
+			check(t, err)
+			check(t, client.Disconnect(ctx, spec, nil))
+
+			want := []string{"Client.Plan", "Client.Connect", "Endpoint.Refresh", "Client.Inspect", "Client.Audit", "Client.Disconnect"}
+			if !slices.Equal(spans.roots, want) || len(spans.failed) > 0 {
+				t.Errorf("status %d: root spans %q, failed spans %q; want %q and no failures", status, spans.roots, spans.failed, want)
+			}
+		})
+	}
+}
+
+func TestFailuresKeepTheirErrorStatus(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds, spans := traced(t)
+		_, _ = clouds.Azure.GetPrivateEndpoint(t.Context(), clouds.Spec.EndpointID, nil)
+		check(t, clouds.Simulator.RevokeAPIKey(clouds.Simulator.Account().APIKey.Public))
+		_, _ = clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+		want := []string{"HTTP GET", "HTTP GET", "Client.GetCluster", "Client.Service"}
+		if !slices.Equal(spans.failed, want) {
+			t.Errorf("failed spans %q, want %q", spans.failed, want)
+		}
+	})
+}

@@ -1,0 +1,57 @@
+package privatelink
+
+import (
+	"errors"
+	"net/http"
+	"regexp"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// fallbackAPIVersion is an older version of Microsoft.Network that has every property the client uses.
+// Azure rolls out a new version one region at a time.
+const fallbackAPIVersion = "2024-05-01"
+
+// networkPath matches the Microsoft.Network resources and operations that the client requests. It does
+// not match their extension resources, such as locks, or the registration of the provider.
+var networkPath = regexp.MustCompile(`(?i)/providers/Microsoft\.Network/(?:(?:privateEndpoints|virtualNetworks|networkInterfaces)(?:/[^/]+)?|locations/.+)$`)
+
+// versionPolicy sets the API version of requests to Microsoft.Network. If it is empty, the policy
+// keeps the default version, and retries with fallbackAPIVersion if Azure rejects that version.
+type versionPolicy string
+
+// Do implements policy.Policy.
+func (p versionPolicy) Do(req *policy.Request) (*http.Response, error) {
+	if !networkPath.MatchString(req.Raw().URL.Path) {
+		return req.Next()
+	}
+	if p != "" {
+		return withVersion(req, string(p)).Next()
+	}
+	resp, err := req.Next()
+	if err != nil || !rejectsVersion(resp) {
+		return resp, err
+	}
+	if err := req.RewindBody(); err != nil {
+		return resp, err
+	}
+	return withVersion(req, fallbackAPIVersion).Next()
+}
+
+func withVersion(req *policy.Request, version string) *policy.Request {
+	req = req.Clone(req.Raw().Context())
+	query := req.Raw().URL.Query()
+	query.Set("api-version", version)
+	req.Raw().URL.RawQuery = query.Encode()
+	return req
+}
+
+func rejectsVersion(resp *http.Response) bool {
+	var rejected *azcore.ResponseError
+	return (resp.StatusCode == http.StatusBadRequest || resp.StatusCode == http.StatusNotFound) &&
+		errors.As(runtime.NewResponseError(resp), &rejected) && codeOfAzure(rejected.ErrorCode) == failure.CodeAPIVersionUnsupported
+}

@@ -1,0 +1,150 @@
+package privatelink_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func respond(req *http.Request, status int, body string) (*http.Response, error) {
+	return &http.Response{StatusCode: status, Request: req, Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}, nil
+}
+
+// listWith sends one request to the simulator with a credential.
+func listWith(t *testing.T, sim *simulator.Simulator, credential azcore.TokenCredential) error {
+	t.Helper()
+	client, err := privatelink.NewClient(credential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = client.NewListPrivateEndpointsPager(sim.Account().SubscriptionID, nil).NextPage(t.Context())
+	return err
+}
+
+func chainOf(t *testing.T, source azcore.TokenCredential) azcore.TokenCredential {
+	t.Helper()
+	chain, err := azidentity.NewChainedTokenCredential([]azcore.TokenCredential{source}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return chain
+}
+
+func checkSignInError(t *testing.T, err, want error, text string) {
+	t.Helper()
+	for _, sentinel := range []error{privatelink.ErrAuthentication, privatelink.ErrTemporary, privatelink.ErrPermission} {
+		if errors.Is(err, sentinel) != (sentinel == want) {
+			t.Fatalf("got %v, want an error that matches only %q", err, want)
+		}
+	}
+	if !strings.Contains(err.Error(), text) {
+		t.Errorf("error %q does not contain %q", err, text)
+	}
+}
+
+func TestSignInFailures(t *testing.T) {
+	t.Parallel()
+	returning := func(status int, body string) transportFunc {
+		return func(req *http.Request) (*http.Response, error) { return respond(req, status, body) }
+	}
+	for name, test := range map[string]struct {
+		token transportFunc
+		want  error
+		text  string
+	}{
+		"expired secret": {returning(401, `{"error":"invalid_client","error_codes":[7000222],"error_description":"AADSTS7000222: Expired.\r\nTrace ID: 1"}`),
+			privatelink.ErrAuthentication, "401: AADSTS7000222: Expired.; the client secret has expired"},
+		"wrong secret":   {returning(401, `{"error":"invalid_client","error_codes":[7000215]}`), privatelink.ErrAuthentication, "not the secret's ID"},
+		"unknown client": {returning(400, `{"error":"unauthorized_client","error_codes":[700016]}`), privatelink.ErrAuthentication, "client ID"},
+		"outage":         {returning(503, ""), privatelink.ErrTemporary, "Entra ID is unavailable"},
+		"throttling":     {returning(429, `{"error":"temporarily_unavailable"}`), privatelink.ErrTemporary, "try again later"},
+		"proxy page":     {returning(403, "<title>Blocked</title>"), privatelink.ErrTemporary, "Blocked; check that no proxy"},
+		"no network":     {func(*http.Request) (*http.Response, error) { return nil, io.ErrUnexpectedEOF }, privatelink.ErrTemporary, "network connection"},
+		"no response": {func(req *http.Request) (*http.Response, error) {
+			<-req.Context().Done()
+			return nil, req.Context().Err()
+		}, privatelink.ErrTemporary, "Authenticate"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				sim := simulator.ForTest(t, nil)
+				entra := transportFunc(func(req *http.Request) (*http.Response, error) {
+					if strings.HasSuffix(req.URL.Path, "/token") {
+						return test.token(req)
+					}
+					return sim.Do(req)
+				})
+				credential, err := azidentity.NewClientSecretCredential(sim.Account().TenantID, sim.Account().ClientID, "secret",
+					&azidentity.ClientSecretCredentialOptions{ClientOptions: policy.ClientOptions{Transport: entra}})
+				if err != nil {
+					t.Fatal(err)
+				}
+				checkSignInError(t, listWith(t, sim, credential), test.want, test.text)
+				checkSignInError(t, listWith(t, sim, chainOf(t, credential)), test.want, test.text)
+			})
+		})
+	}
+}
+
+func TestNobodyIsSignedIn(t *testing.T) {
+	t.Setenv("PATH", t.TempDir()) // so that the credential finds no Azure CLI
+	cli, err := azidentity.NewAzureCLICredential(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, credential := range []azcore.TokenCredential{cli, failing{azidentity.NewCredentialUnavailableError("not configured")}} {
+		checkSignInError(t, listWith(t, simulator.ForTest(t, nil), credential), privatelink.ErrAuthentication, "az login")
+	}
+}
+
+func TestDeviceCodeWaitsForThePerson(t *testing.T) {
+	t.Parallel()
+	for _, chained := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			sim, entered, prompts := simulator.ForTest(t, nil), time.Now().Add(10*time.Minute), 0
+			token, err := sim.Credential().GetToken(t.Context(), policy.TokenRequestOptions{Scopes: []string{"https://management.core.windows.net//.default"}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			entra := transportFunc(func(req *http.Request) (*http.Response, error) {
+				switch {
+				case strings.HasSuffix(req.URL.Path, "/devicecode"):
+					return respond(req, 200, `{"user_code":"A","device_code":"d","expires_in":900,"interval":5}`)
+				case !strings.HasSuffix(req.URL.Path, "/token"):
+					return sim.Do(req)
+				case time.Now().Before(entered):
+					return respond(req, 400, `{"error":"authorization_pending"}`)
+				}
+				return respond(req, 200, `{"token_type":"Bearer","expires_in":3600,"access_token":"`+token.Token+`"}`)
+			})
+			var credential azcore.TokenCredential
+			credential, err = azidentity.NewDeviceCodeCredential(&azidentity.DeviceCodeCredentialOptions{
+				TenantID: sim.Account().TenantID, ClientOptions: policy.ClientOptions{Transport: entra},
+				UserPrompt: func(context.Context, azidentity.DeviceCodeMessage) error { prompts++; return nil },
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if chained {
+				credential = chainOf(t, credential)
+			}
+			if err := listWith(t, sim, credential); err != nil || prompts != 1 {
+				t.Errorf("chained %t: error %v after %d prompts, want success after one", chained, err, prompts)
+			}
+		})
+	}
+}
