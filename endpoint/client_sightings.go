@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// sightings records when a client first saw a connection in its present status: TiDB
-// Cloud shows no times of connections (described). It is safe for concurrent use.
+// sightings is what a client remembers between calls. It records when a connection was first seen in
+// its current status, because TiDB Cloud does not report that time (described). It is safe for
+// concurrent use.
 type sightings struct {
 	mu    sync.Mutex
 	first map[sighting]time.Time
@@ -39,12 +40,12 @@ type sighting struct {
 	status Status
 }
 
-// maxSightings bounds the number of entries; far fewer connections wait for something
+// maxSightings bounds the number of entries; far fewer connections are in transition
 // at a time.
 const maxSightings = 10_000
 
-// since returns when the connection was first seen in its present status, which is now
-// at the latest, and the zero time if the connection waits for nothing.
+// since returns when the connection was first seen in its current status, or the zero
+// time if the status is neither PENDING nor DELETING.
 func (s *sightings) since(c Connection, now time.Time) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -10,21 +10,20 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-// A single look may be wrong: replicas of either cloud lag behind writes, and a proxy
-// may answer in a cloud's place. So confirmLooks looks in a row that span
-// ClientOptions.ConfirmAfter must lead to the same conclusion before a run replaces or
-// refuses anything. One look that leads to another conclusion starts the count again.
+// A single read may be wrong: replicas of either cloud lag behind writes, and a proxy may respond
+// instead of a cloud. So before a run replaces or rejects anything, confirmLooks consecutive reads
+// that span ClientOptions.ConfirmAfter must give the same conclusion. A read that gives another
+// conclusion restarts the count.
 
 // defaultConfirmAfter leaves room for replicas that lag by more than a minute
 // (assumed: neither cloud documents a bound).
 const defaultConfirmAfter = 2 * time.Minute
 
-// confirmLooks is the number of looks that confirm a conclusion.
+// confirmLooks is the number of reads that confirm a conclusion.
 const confirmLooks = 6
 
-// confirmAt returns when the next look is due after the given number of looks,
-// counted from the first. The second look comes soon, so that one wrong reply costs
-// seconds.
+// confirmAt returns when the next read is due after the given number of reads, measured from the
+// first. The second read comes soon, so that one wrong response costs only seconds.
 func confirmAt(looks int, after time.Duration) time.Duration {
 	switch looks {
 	case 0, 1:
@@ -43,24 +42,24 @@ func confirmAt(looks int, after time.Duration) time.Duration {
 // none.
 type doubt struct {
 	Conclusion string
-	Since      time.Time // the first look that led to it
-	Looks      int       // how many looks in a row have led to it
-	err        error     // what it showed, if that was an error; not encoded
+	Since      time.Time // the first read with this conclusion
+	Looks      int       // the number of consecutive reads with it
+	err        error     // the last error, if any; not encoded
 }
 
-// IsZero reports whether there is none, for its encoding.
+// IsZero reports whether there is no conclusion, for omitzero.
 func (d doubt) IsZero() bool { return d.Looks == 0 }
 
-// add counts a look of a run, at the time now, that has led to the conclusion.
+// add counts a read at the time now that gave the conclusion.
 func (d *doubt) add(conclusion string, now time.Time) {
-	if d.Conclusion != conclusion && !strings.HasPrefix(d.Conclusion, conclusion+"; ") { // data of earlier releases has the remedy as well
+	if d.Conclusion != conclusion && !strings.HasPrefix(d.Conclusion, conclusion+"; ") { // earlier releases saved the remedy as well
 		*d = doubt{Since: now}
 	}
 	d.Conclusion = conclusion
 	d.Looks++
 }
 
-// confirmed reports whether enough looks have led to the conclusion.
+// confirmed reports whether enough reads have given the conclusion.
 func (d doubt) confirmed(after time.Duration, now time.Time) bool {
 	return d.Looks >= confirmLooks && now.Sub(d.Since) >= after
 }
@@ -68,11 +67,11 @@ func (d doubt) confirmed(after time.Duration, now time.Time) bool {
 // settled returns the conclusion as confirmed, in a form that further reads and time do not change.
 func (d doubt) settled() doubt { return doubt{Conclusion: d.Conclusion, Looks: confirmLooks} }
 
-// pause returns how long to wait before the next look.
+// pause returns how long to wait before the next read.
 func (d doubt) pause(after time.Duration, now time.Time) time.Duration {
 	pause := d.Since.Add(confirmAt(d.Looks, after)).Sub(now)
 	if pause <= 0 {
-		return after / 24 // the looks themselves took long
+		return after / 24 // the reads themselves were slow
 	}
 	return pause
 }
@@ -85,7 +84,7 @@ func (c *Client) confirmAfter() time.Duration {
 	return defaultConfirmAfter
 }
 
-// retryPause returns how long to wait after a refusal, before the look that precedes another try.
+// retryPause returns how long to wait after a rejected request, before the read that precedes the retry.
 func (d doubt) retryPause(after time.Duration, now time.Time) time.Duration {
 	pause := d.pause(after, now)
 	if nameTaken(d.err) {
@@ -94,11 +93,11 @@ func (d doubt) retryPause(after time.Duration, now time.Time) time.Duration {
 	return max(pause, min(asked(d.err), maxAsked))
 }
 
-// maxAsked bounds the wait that a refusal may ask for; neither cloud needs longer
+// maxAsked bounds the Retry-After that a run observes; neither cloud needs longer
 // (assumed).
 const maxAsked = 10 * time.Minute
 
-// asked returns how long the refusal of a request asks to wait.
+// asked returns the Retry-After of a rejected request, or 0.
 func asked(refusal error) time.Duration {
 	var reply *azcore.ResponseError
 	if errors.As(refusal, &reply) {

@@ -2,8 +2,8 @@ package endpoint
 
 import "github.com/tidb-azure/tidbprivatelink/privatelink"
 
-// goal is what a run works towards: a pure function that decides the next action from
-// what was last seen, and what the run may do and look at.
+// goal is what a run works toward. It has a pure function that decides the next action from the
+// last read, and flags for what the run may read and change.
 type goal struct {
 	rules func(Spec, situation) (Action, error)
 	// keeps: the run wants a connection, so it deletes only in order to replace.
@@ -13,11 +13,11 @@ type goal struct {
 	// registrationOnly: the run deletes a registration and leaves Azure alone.
 	registrationOnly bool
 	// preflight: before the run creates or replaces a private endpoint it checks whether a cloud
-	// would refuse it.
+	// would reject it.
 	preflight bool
-	// service: the run is about a service alone and looks at no endpoint.
+	// service: the run reads only a service, and no endpoint.
 	service bool
-	// plans: the run only reads, and answers at its first look.
+	// plans: the run only reads, and returns after its first read.
 	plans bool
 }
 
@@ -37,7 +37,7 @@ func unregistering() goal { return goal{rules: decideUnregister, registrationOnl
 
 func cleaningUp() goal { return goal{rules: decideLeftover, removes: true, registrationOnly: true} }
 
-// doubtful reports whether a decision takes several looks before the run acts on it or
+// doubtful reports whether a decision requires several reads before the run acts on it or
 // returns it.
 func (g goal) doubtful(now situation, action Action, err error) bool {
 	switch {
@@ -58,7 +58,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return false // after the registration is gone, the connection stays dead
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection
-		// shows that nobody needs the endpoint, and one look may be wrong about both.
+		// shows that nobody needs the endpoint, and one read may be wrong about both.
 		return g.keeps || !now.verdict(Spec{}).targets
 	case action == ActionNone && g.removes:
 		// A stale replica may hide what the run did not delete itself.
@@ -67,8 +67,8 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	return false
 }
 
-// harmless reports whether the run is about to refuse a spec that names what is not there, before
-// anything has begun. That harms nobody, so seconds confirm it.
+// harmless reports whether the run is about to reject a spec that refers to a missing resource,
+// before anything has started. A mistake then does no damage, so the confirmation takes only seconds.
 func (g goal) harmless(now situation) bool {
 	return g.preflight && now.notFound != nil && now.untouched()
 }

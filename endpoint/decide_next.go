@@ -5,33 +5,33 @@ import (
 	"time"
 )
 
-// A run takes turns between three things, and this file has the first:
+// A run alternates between three activities, and this file contains the first:
 //
-//   - Deciding: [next] is pure. The goal's rules (decide.go) say what follows from one look, by the
-//     stage of the endpoint (decide_stage.go), and the guard (decide_guard.go) checks each change;
-//     next adds what takes several looks, and the pause.
-//   - Sending: [run.step] looks (run_look.go) or acts (run_act.go) once, notes in the [memory] what
-//     was begun or failed, and calls next.
+//   - Deciding: [next] is pure. The goal's rules (decide.go) derive an action from one read and the
+//     endpoint's stage (decide_stage.go), and the guard (decide_guard.go) checks each change. Then next
+//     adds the confirmation by repeated reads, and the pause.
+//   - Sending: [run.step] reads (run_look.go) or makes one change (run_act.go), records in the
+//     [memory] what was started or failed, and calls next.
 //   - Waiting: Connect sleeps ([run.finish]), a fleet queues its member ([fleet.collect]), and
 //     Reconcile returns the pause to its caller.
 
-// seen is what a step has brought.
+// seen is the result of a step.
 type seen struct {
 	situation
 	outcome
 	at time.Time
 }
 
-// outcome is how the requests of a step went.
+// outcome summarizes the requests of a step.
 type outcome struct {
-	looked  bool          // it was a look, which counts towards a conclusion
-	refused bool          // an action was refused for a reason that may pass
-	hint    time.Duration // how long the last reply asks to wait; 0 if it does not
+	looked  bool          // the step was a read, which counts toward a conclusion
+	refused bool          // a change failed with a transient error
+	hint    time.Duration // the Retry-After of the last response, or 0
 }
 
-// next returns the memory to go on with, whose Action is what to do, and the pause before that. An
-// error ends the run. A change follows its decision at once; whatever failed is followed by a pause
-// and a look.
+// next returns the updated memory, whose Action is the next action, and the pause before that action.
+// An error ends the run. A change follows its decision at once. Every failure is followed by a pause
+// and a read.
 func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration, error) {
 	if m.blind() {
 		return m, m.Trouble.pause(t.confirmAfter, s.at), nil
@@ -67,8 +67,8 @@ func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration,
 	return m, pause, err
 }
 
-// conclusion returns what was decided as people read it and callers store it, the same for replies
-// that differ only in a request ID. It is only ever compared with that of the look before.
+// conclusion describes a decision for people. Responses that differ only in a request ID give the
+// same text, which is compared only with the conclusion of the previous read.
 func conclusion(action Action, err error) string {
 	switch {
 	case err == nil:
@@ -79,15 +79,15 @@ func conclusion(action Action, err error) string {
 	return problem(err)
 }
 
-// timing has the options of a client that say how long to wait.
+// timing contains the client options that determine pauses.
 type timing struct {
 	confirmAfter  time.Duration
-	pollFrequency time.Duration // 0 for each cloud's own
+	pollFrequency time.Duration // 0 for each cloud's default
 }
 
 func (c *Client) timing() timing { return timing{c.confirmAfter(), c.options.PollFrequency} }
 
-// after returns how long to wait before looking after an action, if no reply says.
+// after returns the pause between an action and the next read, for responses without Retry-After.
 func (t timing) after(action Action) time.Duration {
 	switch {
 	case t.pollFrequency > 0:

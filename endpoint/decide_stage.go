@@ -27,7 +27,7 @@ func (s situation) defect() defect { return s.verdict(Spec{}).defect }
 // accept the endpoint when the cluster is ACTIVE again (assumed).
 func (s situation) held() bool { return s.Held && changing(s.service.ClusterState) }
 
-// stage is where an endpoint stands between the two clouds.
+// stage summarizes the state of an endpoint in both clouds.
 type stage int
 
 const (
@@ -66,8 +66,8 @@ func (s situation) stage() stage {
 	return stageProvisioned
 }
 
-// untouched reports whether neither cloud has anything of the endpoint, and the run has begun
-// nothing.
+// untouched reports whether neither cloud knows the endpoint, and the run has not started
+// any change.
 func (s situation) untouched() bool {
 	return s.endpoint.ProvisioningState == "" && s.endpoint.Connection == (Connection{}) && s.Begun == (tried{}) && !s.Replacing
 }

@@ -76,7 +76,8 @@
 //     does a response that describes a different resource.
 //   - [Client.Plan] and the other read-only methods return the result of their first read.
 //
-// Transient errors and lost requests are retried for ConfirmAfter.
+// Transient errors and lost requests are retried for ConfirmAfter. Reconcile and
+// ReconcileDisconnect leave each retry to their next call.
 //
 // # Terminology
 //

@@ -9,46 +9,45 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
-// object is what a controller of Kubernetes keeps for an endpoint: what is wanted,
-// and in its status what the last call returned.
+// object is a Kubernetes object. Its status holds the state of the last call.
 type object struct {
 	Spec     endpoint.Spec
-	Status   json.RawMessage
+	State    string
 	Deleting bool
 }
 
-// controller is a Reconciler in the manner of controller-runtime: it is called with an
-// object, and returns when it wants to be called again.
+// controller is a reconciler in the style of controller-runtime. See examples/controller for a
+// complete program.
 type controller struct {
 	client *endpoint.Client
 	save   func(context.Context, *object) error
 }
 
-// Reconcile takes one step and never waits.
+// Reconcile performs one step and never waits. It returns when it wants to be called again.
 func (c *controller) Reconcile(ctx context.Context, o *object) (requeueAfter time.Duration, err error) {
-	var last endpoint.Reconciliation
-	if len(o.Status) > 0 {
-		if err := json.Unmarshal(o.Status, &last); err != nil {
-			return 0, err
-		}
+	step := c.client.Reconcile
+	if o.Deleting {
+		step = c.client.ReconcileDisconnect
 	}
-	last, err = c.client.Reconcile(ctx, o.Spec, &endpoint.ReconcileOptions{Previous: &last})
-	if errors.Is(err, endpoint.ErrUnusable) {
-		return time.Hour, nil // a condition of the object tells; a person decides
-	}
-	if err != nil {
-		return 0, err // the queue of the controller backs off
-	}
-	if o.Status, err = json.Marshal(last); err != nil {
+	result, stepErr := step(ctx, o.Spec, &endpoint.ReconcileOptions{State: o.State})
+	o.State = result.State // save it even if the step failed
+	if err := c.save(ctx, o); err != nil {
 		return 0, err
 	}
-	if last.Action == endpoint.ActionNone {
-		return time.Hour, c.save(ctx, o) // look whether it still is as it should be
+	switch {
+	case errors.Is(stepErr, endpoint.ErrUnusable):
+		return time.Hour, nil // report it in a condition, because a person must decide
+	case stepErr != nil:
+		return 0, stepErr // the work queue retries with backoff
+	case result.Action != endpoint.ActionNone:
+		return result.After, nil
+	case o.Deleting:
+		return 0, nil // remove the finalizer
 	}
-	return last.After, c.save(ctx, o)
+	return time.Hour, nil // ready; check for drift later
 }
 
-// A controller calls Reconcile with each object when it is due.
+// A controller calls Reconcile for each object, and ReconcileDisconnect when the object is deleted.
 func ExampleClient_Reconcile_controller() {
 	_ = (&controller{}).Reconcile
 }

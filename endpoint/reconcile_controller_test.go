@@ -125,6 +125,11 @@ func TestReconcileResultIsStable(t *testing.T) {
 		"denied creation": {func(t *testing.T, m *managed) {
 			check(t, m.sim.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1}))
 		}, endpoint.ErrPermission},
+		"denied replacement": {func(t *testing.T, m *managed) {
+			m.spec.MaxReplacements = 1
+			check(t, m.sim.FailNextAcceptance(m.cluster.ClusterID, "no quota"))
+			check(t, m.sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1}))
+		}, endpoint.ErrPermission},
 		"deleted": {func(_ *testing.T, m *managed) { m.mustSettle(); m.deleting = true }, nil},
 		"locked": {func(t *testing.T, m *managed) {
 			m.mustSettle()

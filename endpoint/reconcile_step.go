@@ -42,6 +42,9 @@ func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool
 		return r.postpone(unread, trouble, err, stateless)
 	}
 	r.Started = true
+	if last.Err == nil && r.Doubt.Since.IsZero() && r.endpoint.Snapshot() != last.Result.Endpoint {
+		r.Doubt = doubt{} // a change that failed was confirmed for another state of the endpoint
+	}
 	err := r.choose()
 	for attempted := false; err == nil && !attempted && r.Action.Changes() && !r.blind(); {
 		attempted, err = r.change(ctx)
@@ -185,6 +188,9 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		m.Doubt, state.Err = r.Doubt.settled(), saveError(err)
 	} else {
 		m.Begun = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}
+		if r.Doubt.confirmed(r.client.confirmAfter(), time.Now()) {
+			m.Doubt = r.Doubt.settled()
+		}
 		if r.Refused.confirmed(r.refusedFor(), time.Now()) {
 			m.Refused = r.Refused.settled()
 		}

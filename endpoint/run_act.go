@@ -14,9 +14,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// act carries out an action that changes something and does not wait for the
-// outcome. If the request is refused or lost for a reason that may pass, act returns
-// nil and the run tries again, within bounds.
+// act sends a change and does not wait for its outcome. After a transient failure it returns nil, and
+// the run retries for a limited time.
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
 	err := action.info().send(r, ctx)
@@ -30,7 +29,7 @@ func (r *run) act(ctx context.Context, action Action) error {
 	}
 	r.Begun.set(action, false)
 	if _, paused := throttled(err); paused && r.member {
-		r.Unsure = true // another program may act during the pause
+		r.Unsure = true // another client may act during the pause
 	}
 	return r.refused(ctx, action, err)
 }
@@ -43,9 +42,8 @@ func (r *run) refused(ctx context.Context, action Action, err error) error {
 	return r.weigh(ctx, action, err)
 }
 
-// weigh returns nil for a refusal that may pass, so that the run looks and tries
-// again. It returns err once the action has been refused, and nothing else, for as
-// long as a conclusion takes.
+// weigh returns nil for a transient failure, so that the run reads and retries. It returns err once
+// every attempt at the action has failed for as long as a confirmation takes.
 func (r *run) weigh(ctx context.Context, action Action, err error) error {
 	// A single 401 does not prove that the credential is bad: a token may just have expired.
 	unauthenticated := errors.Is(err, ErrAuthentication) && r.Refused.Looks < maxUnauthenticated
@@ -68,13 +66,13 @@ func (r *run) weigh(ctx context.Context, action Action, err error) error {
 const maxUnauthenticated = 2
 
 // Azure may keep the name of a private endpoint for "at least 20 minutes" after it is deleted and
-// no longer listed (documented). The run asks for it each minute.
+// no longer listed (documented). The run retries the creation every minute.
 const (
 	nameHeld  = 30 * time.Minute
 	nameAgain = time.Minute
 )
 
-// refusedFor returns how long an action must be refused before the run gives up.
+// refusedFor returns how long an action must keep failing before the run gives up.
 func (r *run) refusedFor() time.Duration {
 	if nameTaken(r.Refused.err) {
 		return max(nameHeld, r.client.confirmAfter())
@@ -82,15 +80,15 @@ func (r *run) refusedFor() time.Duration {
 	return r.client.confirmAfter()
 }
 
-// nameTaken reports whether Azure refuses to create a private endpoint because there is one of its
-// name. After a look has found none, its deletion is still in flight.
+// nameTaken reports whether Azure rejected a creation because the name is in use. If a read has
+// found no such endpoint, its deletion is still in progress.
 func nameTaken(err error) bool {
 	var reply *azcore.ResponseError
 	return errors.As(err, &reply) && reply.ErrorCode == "PrivateEndpointAlreadyExists"
 }
 
-// passing reports whether the same request may succeed a little later: whatever is temporary, and
-// what another look may explain.
+// passing reports whether the same request may succeed a little later, because the error is
+// transient or another read may explain it.
 func passing(action Action, err error) bool {
 	var reply *azcore.ResponseError
 	replied := errors.As(err, &reply)
@@ -104,19 +102,19 @@ func passing(action Action, err error) bool {
 	case replied && reply.ErrorCode == "CannotChangePrivateLinkConnectionOnPrivateEndpoint":
 		return true // the endpoint exists, although the reads did not show it
 	case notShown(err) && (!errors.Is(err, ErrNotFound) || action == ActionUnregister || action == ActionDeleteEndpoint):
-		return true // something else answers in the cloud's place, or a look has shown what a deletion did not find
+		return true // a proxy responded, or a deletion did not find what a read has shown
 	case !replied, reply.StatusCode < http.StatusMultipleChoices:
-		return !malformed(err) // no reply, or one that cannot be read
+		return !malformed(err) // no response, or an unreadable one
 	case reply.StatusCode == http.StatusConflict:
-		return true // with another program, whatever the code
+		return true // a conflict with another client, whatever the code
 	}
 	// TiDB Cloud reads Azure itself and may not see a new endpoint yet.
 	return action == ActionAccept
 }
 
-// busy reports whether Azure refused something, or an operation failed, because of another
-// operation or a resource that is not ready. It says so about one endpoint, whatever the status
-// of the reply (recorded: 409 and 429).
+// busy reports whether a request or an operation failed because of another operation or a resource
+// that is not ready. Such an error concerns one endpoint, whatever its HTTP status (recorded: 409
+// and 429).
 func busy(err error) bool {
 	var reply *azcore.ResponseError
 	if !errors.As(err, &reply) {
@@ -130,7 +128,7 @@ func busy(err error) bool {
 }
 
 // operationFailed reports whether Azure accepted an operation that then failed, as
-// opposed to refusing a request or losing it.
+// opposed to a request that was rejected or lost.
 func operationFailed(err error) bool {
 	return errors.Is(err, privatelink.ErrFailed)
 }
@@ -139,14 +137,14 @@ func (r *run) accept(ctx context.Context) error {
 	r.begin(ActionAccept)
 	if err := r.endpoint.register(ctx); err != nil {
 		// The cluster may have been paused since the run found it. If that cannot be read, the
-		// refusal says enough.
+		// rejection is reported as it is.
 		_ = r.service.refreshCluster(ctx)
 		return err
 	}
 	r.pair(pair(r.endpoint.Snapshot()))
 	r.tell(StepAccept, r.endpoint.id.String(), r.endpoint.Snapshot().Connection.Status.String(), "")
 	if r.endpoint.Snapshot().Connection.Status != StatusPending {
-		return r.refreshAzure(ctx) // another program has accepted it
+		return r.refreshAzure(ctx) // another client has accepted it
 	}
 	return nil
 }
@@ -162,7 +160,7 @@ func (r *run) beginCreate(ctx context.Context) error {
 		}
 	}
 	if !service.ready() {
-		return nil // it was read again since the decision: decide anew
+		return nil // it was read again since the decision, so decide again
 	}
 	serviceID, err := privatelink.ParsePrivateLinkServiceID(service.ResourceID)
 	if err != nil {
@@ -210,9 +208,8 @@ func (r *run) beginCreate(ctx context.Context) error {
 	return nil
 }
 
-// sendCreate sends a creation or a repair once. Sending it again without looking
-// would remove from the endpoint what others have added since. After a refusal the
-// run looks before it tries again.
+// sendCreate sends a creation or a repair once. A retry without a read would remove what
+// others have added to the endpoint since, so the run reads before it retries.
 func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters privatelink.PrivateEndpointParameters) (*runtime.Poller[privatelink.PrivateEndpoint], error) {
 	ctx = pipeline.Once(ctx)
 	if now.ProvisioningState == "" {
@@ -221,8 +218,8 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 	return r.client.azure.BeginRepairPrivateEndpoint(ctx, now.ID, parameters, nil)
 }
 
-// createRefused returns err as the refusal of a creation, or nil if another
-// program's creation is under way or done: Azure allows one at a time.
+// createRefused returns the error of a rejected creation, or nil if another client is creating or
+// has created the endpoint. Azure allows one creation at a time.
 func (r *run) createRefused(ctx context.Context, err error) error {
 	refused := wrap(opConnect, r.endpoint.id.String(), explainCreation(err, r.service.Snapshot().Region))
 	if r.refreshAzure(ctx) != nil {
@@ -240,8 +237,8 @@ func (r *run) createFailed(ctx context.Context, err error) error {
 	return r.failed(ctx, ActionCreateEndpoint, r.createRefused(ctx, err))
 }
 
-// failed ends the run because of an operation that failed, or begins it again, within bounds, if
-// that may help: Azure accepts a request and finds only then that something else is busy.
+// failed handles an operation that failed. It ends the run, unless Azure accepted the request and
+// only then found another resource busy. Such an operation is retried for a limited time.
 func (r *run) failed(ctx context.Context, action Action, err error) error {
 	if err == nil {
 		return nil
@@ -290,9 +287,9 @@ func (r *run) beginUnregister(ctx context.Context) error {
 	return nil
 }
 
-// lookForRegistration looks again after TiDB Cloud did not find the registration
-// that was to be deleted. If the cluster is gone as well, so is the registration. A
-// run that wants a connection looks at everything, since it needs the cluster.
+// lookForRegistration reads again after TiDB Cloud rejected the deletion of a
+// registration. If the cluster is gone, so is the registration. A run that wants a
+// connection reads everything, since it needs the cluster.
 func (r *run) lookForRegistration(ctx context.Context) error {
 	if r.goal.keeps {
 		return r.look(ctx)
@@ -303,9 +300,8 @@ func (r *run) lookForRegistration(ctx context.Context) error {
 	return r.refreshAzure(ctx)
 }
 
-// beginDelete sends the deletion once. Sending it again without looking would delete
-// what others have created since. After a refusal the run looks before it tries
-// again.
+// beginDelete sends the deletion once. A retry without a read could delete an endpoint that somebody
+// has created since, so the run reads before it retries.
 func (r *run) beginDelete(ctx context.Context) error {
 	if now := r.endpoint.Snapshot(); r.Paired.Registration != now.Connection.ID {
 		r.pair(pair(now))
@@ -321,11 +317,11 @@ func (r *run) beginDelete(ctx context.Context) error {
 		}
 		switch r.endpoint.Snapshot().ProvisioningState {
 		case "", privatelink.ProvisioningStateDeleting:
-			return nil // another program has deleted it
+			return nil // another client has deleted it
 		}
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
 	case err != nil && r.situation().dangling() && !passing(ActionDeleteEndpoint, err) && !errors.Is(err, ErrAuthentication):
-		return nil // there is nothing to delete as far as the looks tell
+		return nil // the reads have shown nothing to delete
 	case err != nil:
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
 	}
@@ -340,17 +336,17 @@ func (r *run) beginDelete(ctx context.Context) error {
 	return nil
 }
 
-// deleteFailed does what createRefused does for a deletion whose operation failed. What the
-// endpoint itself shows counts more than the operation.
+// deleteFailed does what createRefused does for a deletion whose operation failed. The
+// endpoint's own state overrides the result of the operation.
 func (r *run) deleteFailed(ctx context.Context, err error) error {
 	err = wrap(opDisconnect, r.endpoint.id.String(), err)
 	switch state := r.endpoint.Snapshot().ProvisioningState; {
 	case state == "":
-		r.Begun.remove = false // one of the two readings is wrong, and several looks have to tell which
+		r.Begun.remove = false // one of the two responses is wrong, and repeated reads will show which
 		return nil
 	case r.resumable:
 	case !busy(err) && (state == privatelink.ProvisioningStateSucceeded || state == privatelink.ProvisioningStateDeleting):
-		// The reading shows no trace of the failure, so it may be older than a deletion that succeeded.
+		// The read shows no trace of the failure, so it may be older than a deletion that succeeded.
 		r.Failure = saveError(err)
 		r.tell(StepDelete, r.endpoint.id.String(), string(privatelink.ProvisioningStateFailed), r.Failure.Found)
 		return nil

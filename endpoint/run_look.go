@@ -51,9 +51,9 @@ func (r *run) refreshAzure(ctx context.Context) error {
 	return err
 }
 
-// look reads both clouds. One error reports everything that would make a cloud refuse a
-// new endpoint, before anything is created. What is only missing may be too new to be
-// seen, so look leaves it to the decision.
+// look reads both clouds. Before anything is created, one error reports every reason why a cloud
+// would reject a new endpoint. A missing resource may be too new to be visible, so it is left to the
+// decision, which confirms it.
 func (r *run) look(ctx context.Context) error {
 	serviceErr := r.lookAtService(ctx)
 	r.ServiceGone = errors.Is(serviceErr, ErrNotFound)
@@ -96,8 +96,8 @@ func (r *run) look(ctx context.Context) error {
 	return r.classify(problems, state)
 }
 
-// lookAtService finds the service, or reads it again. If it is not found, the run goes
-// on with an empty one, so that it can read the endpoint.
+// lookAtService finds the service, or reads it again. If it is not found, the run continues
+// with an empty service, so that it can read the endpoint.
 func (r *run) lookAtService(ctx context.Context) error {
 	if r.located {
 		return r.source.refreshService(ctx, r.service)
@@ -111,10 +111,9 @@ func (r *run) lookAtService(ctx context.Context) error {
 	return err
 }
 
-// classify returns all problems if one of them is more than something missing, and
-// otherwise keeps what is missing for the decision. The state of the service is left to
-// the decision and only accompanies other problems. If a look failed, nothing counts as
-// missing: the next look may see more.
+// classify returns all problems, unless they are all about missing resources. Those are stored for
+// the decision. The state of the service is reported only together with other problems. If a request
+// failed, no resource counts as missing, because the next read may find it.
 func (r *run) classify(problems []error, state error) error {
 	lasting := func(problem error) bool { return problem != nil && !notShown(problem) }
 	if slices.ContainsFunc(problems, failedLook) {
@@ -137,11 +136,11 @@ func failedLook(problem error) bool {
 	return fromClient(problem) && !notShown(problem) && !malformed(problem)
 }
 
-// errNotShown is the cause of an error about a reply that shows something else than what
-// was asked for, here or in a client.
+// errNotShown is the cause of an error about a response that describes something other than the
+// requested resource.
 var errNotShown = failure.ErrNotShown
 
-// notShown reports whether a reply does not show what was asked for. Only an error that
+// notShown reports whether a response lacks the requested resource. Only an error that
 // matches ErrNotFound proves that it does not exist; anything else may come from a proxy.
 func notShown(problem error) bool {
 	var reply *azcore.ResponseError
@@ -149,8 +148,8 @@ func notShown(problem error) bool {
 		errors.As(problem, &reply) && reply.StatusCode == http.StatusNotFound
 }
 
-// lookAfter looks again at what an action waits for. It returns nil for a look that
-// fails, within bounds, so that the run looks again.
+// lookAfter polls what an action waits for. For a limited time it returns nil for a failed read, so
+// that the run reads again.
 func (r *run) lookAfter(ctx context.Context, action Action) error {
 	r.await(action)
 	err := r.lookFor(ctx, action)
@@ -204,10 +203,9 @@ func (r *run) lookAfterEndpoint(ctx context.Context) error {
 	return nil
 }
 
-// lookAtAzure polls the operation that the run began, which says why it failed, or
-// else reads the endpoint, which alone counts. An operation that is not found is too new
-// to be seen or too old, and not every role may read one, so lookAtAzure reads the
-// endpoint then, too.
+// lookAtAzure polls the operation that the run started, because only the operation reports the cause
+// of a failure. It reads the endpoint instead if there is no operation, or if the operation is too
+// new, too old or not readable with the credential's role.
 func (r *run) lookAtAzure(ctx context.Context) error {
 	operation := r.operation
 	if operation == nil {
@@ -229,7 +227,7 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 		switch r.endpoint.Snapshot().ProvisioningState {
 		case privatelink.ProvisioningStateUpdating, privatelink.ProvisioningStateDeleting:
 		default:
-			r.operation = nil // it has ended, whatever it would say
+			r.operation = nil // the operation has ended
 		}
 		return nil
 	case !operation.done():

@@ -9,8 +9,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-// finish takes steps until the goal is reached. The first look of a wait comes at once: its reply may
-// say when the next is due.
+// finish takes steps until the goal is reached. The first read of a wait is sent at once, because its
+// response may have a Retry-After.
 func (r *run) finish(ctx context.Context) error {
 	if !r.Started {
 		if err := r.step(ctx); err != nil {
@@ -65,7 +65,7 @@ func (r *run) step(ctx context.Context) error {
 	return r.choose()
 }
 
-// heed keeps the outcome of the requests of send, which is a look unless it acts.
+// heed calls send and records the outcome of its requests. The step counts as a read unless send makes a change.
 func (r *run) heed(ctx context.Context, send func(context.Context) error) error {
 	r.outcome = outcome{looked: true}
 	err := send(policy.WithCaptureResponse(ctx, &r.reply))
@@ -78,7 +78,7 @@ func (r *run) choose() (err error) {
 	s := seen{outcome: r.outcome, at: time.Now()}
 	if !r.blind() {
 		r.observe()
-		if r.Action != ActionWaitForService { // whose look does not show the endpoint
+		if r.Action != ActionWaitForService { // that wait does not read the endpoint
 			r.decided = s.at
 		}
 		s.situation = r.situation()

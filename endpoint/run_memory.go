@@ -6,26 +6,25 @@ import (
 	"time"
 )
 
-// memory is what a run knows that no look shows. With the spec and the last snapshots it is
-// all that another process needs to go on, so a fleet saves it as it is. A [Reconciliation] has the
-// part of it that one call hands to the next.
+// memory is what a run knows that cannot be read from the clouds. With the spec and the last
+// snapshots it is all that another process needs to continue, so a fleet and a [Reconciliation] save it.
 type memory struct {
-	Started bool `json:",omitempty"` // a look has succeeded
+	Started bool `json:",omitempty"` // a read has succeeded
 	// Unsure means that a step whose outcome is lost may have carried out the action.
 	Unsure  bool      `json:",omitempty"`
 	Action  Action    `json:",omitempty"` // the action that the next step takes or waits for
 	Awaited Action    `json:",omitempty"` // the action of the last wait
 	Since   time.Time `json:",omitzero"`  // the start of that wait
 
-	// Each of these counts something in a row, until it has lasted for ConfirmAfter.
-	Doubt   doubt `json:",omitzero"`       // looks that lead to the same doubtful decision; then the run follows it
-	Refused doubt `json:",omitzero"`       // refusals of an action's request; then it gives up
-	Trouble doubt `json:",omitzero"`       // looks that fail; then it gives up
-	Busy    doubt `json:"Undone,omitzero"` // operations that Azure accepts and then fails as busy; then it gives up
+	// Each of these counts consecutive events, until it has lasted for ConfirmAfter.
+	Doubt   doubt `json:",omitzero"`       // reads that give the same doubtful decision; then the run follows it
+	Refused doubt `json:",omitzero"`       // rejected requests of an action; then the run gives up
+	Trouble doubt `json:",omitzero"`       // failed reads; then the run gives up
+	Busy    doubt `json:"Undone,omitzero"` // operations that Azure accepts and then fails as busy; then the run gives up
 
 	changes
 	Shown   bool `json:",omitempty"` // Azure has shown the private endpoint
-	Held    bool `json:",omitempty"` // TiDB Cloud has refused the endpoint while its cluster was being changed
+	Held    bool `json:",omitempty"` // TiDB Cloud has rejected the endpoint while its cluster was being changed
 	Retried int  `json:",omitempty"` // creations that repaired or replaced something
 	// ServiceGone means that the last read did not find the cluster or its service.
 	ServiceGone bool `json:",omitempty"`
@@ -42,7 +41,7 @@ type history struct {
 	Deleted tried `json:",omitzero"`
 }
 
-// blind reports whether the last look failed. Then the run decides nothing.
+// blind reports whether the last read failed. Then the run decides nothing.
 func (m memory) blind() bool { return !m.Trouble.IsZero() }
 
 // adjustClock moves the times in m to the current clock. They were recorded by a clock that showed
@@ -66,7 +65,7 @@ func (m *memory) adjustClock(saved, due, now time.Time) {
 	}
 }
 
-// changes are those that a run has begun.
+// changes records the changes that a run has started.
 type changes struct {
 	Begun tried `json:",omitzero"`
 	// Replacing means that the endpoint is being deleted in order to be created again.
@@ -80,7 +79,7 @@ type changes struct {
 	Failure *savedError `json:"Undeleted,omitempty"`
 }
 
-// begin records a change. A deletion begins a replacement, which anything new ends.
+// begin records a change. A deletion starts a replacement, and a creation or an acceptance ends it.
 func (c *changes) begin(action Action) {
 	c.Failure = nil
 	if c.Begun.has(action) {

@@ -15,9 +15,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// preflight returns everything that would make a cloud refuse the endpoint: what
-// prevents its creation in the subnet and its registration. If the credential may not
-// read the network, Azure itself judges the creation later.
+// preflight returns every reason why Azure would not create the endpoint in the subnet, or TiDB Cloud
+// would not register it. If the credential may not read the virtual network, Azure checks the subnet
+// during the creation.
 func (r *run) preflight(ctx context.Context, serviceKnown bool) (problems []error) {
 	if mine, other := r.spec.EndpointID.SubscriptionID, r.spec.SubnetID.SubscriptionID; !strings.EqualFold(mine, other) {
 		problems = append(problems, &Error{
@@ -84,7 +84,7 @@ func rejected(err error) bool {
 	return errors.As(err, &response) && response.StatusCode >= http.StatusBadRequest && response.StatusCode < http.StatusInternalServerError
 }
 
-// exhausted reports whether TiDB Cloud refuses because of a quota, which waiting does
+// exhausted reports whether TiDB Cloud rejected a request because of a quota, which waiting does
 // not change: google.rpc.Code 8 (described) with another status than 429.
 func exhausted(err error) bool {
 	return errors.Is(err, CodeQuotaExceeded)

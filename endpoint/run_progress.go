@@ -17,7 +17,7 @@ func (r *run) tell(step Step, resource, state, message string) {
 	about := message
 	switch {
 	case step == StepConfirm:
-		about = r.Doubt.Conclusion // the message may hold the ID of a request
+		about = r.Doubt.Conclusion // the message may contain a request ID
 	case about != "" && about == r.overdue():
 		about = "overdue" // the age in the message grows
 	}
@@ -33,9 +33,8 @@ func (r *run) overdue() string {
 	return r.memory.overdue(r.service.Snapshot(), endpoint, r.client.seen.since(endpoint.Connection, now), now)
 }
 
-// overdue returns the remedy for a wait that takes longer than usual at the time now, after this
-// was last seen. shown is when TiDB Cloud was first seen to show the connection in its status, if
-// that is known.
+// overdue returns the remedy for a wait that takes longer than usual at the time now, given the last
+// snapshots. shown is when the connection was first seen in its current status, or zero if unknown.
 func (m memory) overdue(service ServiceSnapshot, endpoint EndpointSnapshot, shown, now time.Time) string {
 	age := time.Duration(0)
 	if !m.Since.IsZero() {
@@ -56,7 +55,7 @@ func (m memory) overdue(service ServiceSnapshot, endpoint EndpointSnapshot, show
 			return overdueInAzure(string(endpoint.ConnectionStatus), age)
 		}
 		if shown.IsZero() || m.Since.Before(shown) {
-			shown = m.Since // an earlier call, of another process maybe, saw it first
+			shown = m.Since // an earlier call, possibly in another process, saw it first
 		}
 		return connection.overdue(shown, now)
 	}
@@ -118,8 +117,8 @@ func (r *run) inDoubt() string {
 	return r.Doubt.Conclusion
 }
 
-// awaited is something that only a cloud can bring about. Its values are the words that the
-// cloud's console shows meanwhile.
+// awaited is a transition that only a cloud can complete. Its values are the statuses that the
+// cloud's console shows in the meantime.
 type awaited string
 
 const (
@@ -140,7 +139,7 @@ func awaitedOf(status Status) awaited {
 	return ""
 }
 
-// patience returns how long the wait usually takes at most; 0 means no limit.
+// patience returns the longest usual duration of the wait; 0 means no limit.
 func (a awaited) patience() time.Duration {
 	switch a {
 	case awaitedService:
@@ -150,7 +149,7 @@ func (a awaited) patience() time.Duration {
 	case awaitedAzure:
 		return 10 * time.Minute // assumed: recorded operations take less than two
 	case awaitedUnregistration:
-		return 10 * time.Minute // assumed: as long as the way there
+		return 10 * time.Minute // assumed: as long as the acceptance
 	}
 	return 0
 }
@@ -161,7 +160,7 @@ func (a awaited) overdue(age time.Duration, group NodeGroupID) string {
 	return a.late(supportTicket(group), string(a), age)
 }
 
-// late returns a remedy with the age of the state that the wait is for, "" if it is not late.
+// late adds the age of the status to a remedy. It returns "" if the wait is not overdue.
 func (a awaited) late(remedy, state string, age time.Duration) string {
 	limit := a.patience()
 	if limit == 0 || age <= limit {
