@@ -60,8 +60,8 @@ type FleetMember struct {
 // Set adds specs, or changes those of members with the same EndpointID; a member whose
 // spec is the same goes on. If anything is wrong, the error names all problems of all
 // specs and matches [ErrInvalidArgument], and nothing is changed. No existing endpoint is
-// altered to fit a changed spec: that is an error of the member, see [ErrMismatch], and for
-// changed tags its Message. If a spec specifies another node group and the member's endpoint is
+// altered to fit a changed spec: that is an error of the member, see [ErrMismatch]. Changed tags
+// are reported in its Message, or applied if the spec sets UpdateTags. If a spec specifies another node group and the member's endpoint is
 // gone, the member first deletes its old registration. A fleet has at most 50,000 members, including
 // those that are being removed.
 func (f *Fleet) Set(specs ...Spec) error {

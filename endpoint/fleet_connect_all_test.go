@@ -83,7 +83,7 @@ func TestConnectAllBadSpecsDoNotStopTheOthers(t *testing.T) {
 			5: {endpoint.ErrInvalidArgument, "spec 4 has the same"},
 			6: {endpoint.ErrNotFound, "clusters/1"},
 			7: {endpoint.ErrInvalidArgument, "outside the subnet"},
-			8: {endpoint.ErrMismatch, "use a subnet of a virtual network in japaneast"},
+			8: {endpoint.ErrMismatch, "specify a subnet in japaneast"},
 		}
 		for i, err := range w.outcomes(t, t.Context(), specs, nil) {
 			if bad, found := want[i]; found && (!errors.Is(err, bad.is) || !strings.Contains(err.Error(), bad.text)) || !found && err != nil {

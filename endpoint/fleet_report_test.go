@@ -27,7 +27,7 @@ func TestOverdueWaitsOfAFleet(t *testing.T) {
 	} {
 		t.Run(state, func(t *testing.T) {
 			t.Parallel()
-			want := regexp.MustCompile("it has been " + state + " for 2[01]m")
+			want := regexp.MustCompile("the status has been " + state + " for 2[01]m")
 			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, s)
 				fleet, start := new(endpoint.Fleet), time.Now()

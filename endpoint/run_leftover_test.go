@@ -158,7 +158,7 @@ func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 					w.spec.MaxReplacements = 1
 					found := ban.found
 					if verb == "Reconcile" && name == "a lock on the service" {
-						found = "its provisioning state is Failed after it was deleted" // another call has begun the operation
+						found = "Failed after the request to delete it" // another call has begun the operation
 					}
 					if err := connect(t.Context(), w); err == nil || !strings.Contains(err.Error(), found) || !strings.Contains(err.Error(), "nothing was deleted") {
 						t.Errorf("error %v, want one with %s", err, found)
