@@ -182,7 +182,7 @@ func (s *Simulator) Adopt(other *Simulator) {
 	s.locked(func(now time.Time) {
 		if !s.state.Knows(identity) {
 			// It cannot fail: every seed has a customer.
-			_, _ = door{Simulator: s}.applyAt(now, backdoor.FindCommand(world.Commands(), "Adopt"), world.SeedArguments{Seed: other.seed})
+			_, _ = door{Simulator: s}.applyAt(now, backdoor.FindCommand(world.Commands(), "Adopt"), world.SeedArguments{Seed: other.seed, AccountOverrides: other.overrides})
 		}
 		s.state.AdoptTokens(now, identity)
 	})

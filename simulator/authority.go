@@ -46,12 +46,17 @@ func newAuthority() (*Authority, error) {
 		return nil, err
 	}
 	now := time.Now()
+	return selfSigned(key, now.Add(-validBefore), now.AddDate(validYears, 0, 0))
+}
+
+// selfSigned returns an authority with this key and period of validity.
+func selfSigned(key *ecdsa.PrivateKey, notBefore, notAfter time.Time) (*Authority, error) {
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "tidbprivatelink simulator"},
-		NotBefore: now.Add(-validBefore), NotAfter: now.AddDate(validYears, 0, 0),
+		NotBefore: notBefore, NotAfter: notAfter,
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, deterministicSigner{key})
 	if err != nil {
 		return nil, err
 	}

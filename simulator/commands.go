@@ -156,7 +156,7 @@ type CommandInfo struct {
 type Argument struct {
 	// Name is the name of the member in the JSON object, in any letter case.
 	Name string `json:"name"`
-	// Type is string, integer, boolean, list of strings, or duration: a string such
+	// Type is string, integer, boolean, list of strings, object, or duration: a string such
 	// as "1m30s".
 	Type string `json:"type"`
 	// Optional reports whether the argument may be left out.

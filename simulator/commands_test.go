@@ -128,8 +128,8 @@ func TestFaultsAreBounded(t *testing.T) {
 	if err := sim.FailNextAcceptance(w.Cluster.ClusterID, ""); !refused(err) {
 		t.Errorf("failure 1001: %v, want a conflict", err)
 	}
-	if err := sim.FailNextOperation(w.Net+"/privateEndpoints/pe7", "another message"); err != nil {
-		t.Errorf("another message for a failure that is pending: %v", err)
+	if err := sim.FailNextOperation(w.Net+"/privateEndpoints/pe7", "another message"); !refused(err) {
+		t.Errorf("a second failure for the same resource: %v, want a conflict", err)
 	}
 	if err := sim.RemoveFaultByID(sim.PendingFailures()[0].ID); err != nil {
 		t.Fatal(err)

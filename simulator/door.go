@@ -34,6 +34,10 @@ func (d door) tell(now time.Time, command string, args any, faultID string) {
 	if d.caller == "" {
 		return
 	}
+	if a, ok := args.(world.SeedArguments); ok && a.PrivateKey != "" {
+		a.PrivateKey = kernel.Redacted
+		args = a
+	}
 	text, err := json.Marshal(args)
 	if err != nil {
 		panic(fmt.Sprintf("simulator: cannot add %s to the journal: %v", command, err)) // arguments are plain values

@@ -75,5 +75,6 @@ type Durations struct {
 func DefaultDurations() Durations { return Durations(kernel.DefaultDurations()) }
 
 // NoDurations returns durations so short that all work is done by the next request.
-// Tokens live as long as they do by default.
+// Tokens live as long as they do by default. A clock that stands still, such as a [Manual] one,
+// moves by a microsecond to complete the work.
 func NoDurations() Durations { return Durations(kernel.NoDurations()) }

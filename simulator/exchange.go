@@ -89,7 +89,7 @@ func (s *Simulator) scale(header kernel.Header, name string) {
 }
 
 // step passes one request through the faults and the core, under the lock.
-func (s *Simulator) step(c call) answered {
+func (s *Simulator) step(c call) (result answered) {
 	var broken []*line
 	defer func() { hangUp(broken) }()
 	s.mu.Lock()
@@ -108,9 +108,15 @@ func (s *Simulator) step(c call) answered {
 	if c.caller == "" {
 		c.caller = s.caller.of(c.Header.Get("User-Agent"))
 	}
-	request.Cause = kernel.Cause{Entry: s.journal.total() + 1, Caller: c.caller}
 	// Reading the time under the lock keeps it from running backwards for the core.
-	now := s.clock.now()
+	now := s.currentTime()
+	entries := s.journal.total()
+	request.Cause = kernel.Cause{Entry: entries + 1, Caller: c.caller}
+	defer func() {
+		if p := recover(); p != nil {
+			result = s.recovered(now, request, entries, p)
+		}
+	}()
 	met := s.faultFor(now, request)
 	failure := ""
 	if met != nil {
@@ -129,11 +135,11 @@ func (s *Simulator) step(c call) answered {
 	}
 	reply, due, done := s.state.Step(now, request)
 	behind := s.readLate(now, request, &reply)
-	answered := s.conclude(now, c, reply, due, done, met, behind)
+	result = s.conclude(now, c, reply, due, done, met, behind)
 	s.recordRequest(now, request, &reply)
 	s.withdraw(now, failure)
 	broken = s.supervise(now)
-	return answered
+	return result
 }
 
 // conclude finishes the reply and adds the call to the journal. The lock is held.

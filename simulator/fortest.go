@@ -39,9 +39,12 @@ func (s *Simulator) ReportTo(t TB) {
 	t.Cleanup(func() {
 		t.Helper()
 		s.mu.Lock()
-		unsupported := s.journal.unsupported
-		s.journal.unsupported, s.reporting = nil, false
+		unsupported, defects := s.journal.unsupported, s.journal.defects
+		s.journal.unsupported, s.journal.defects, s.reporting = nil, nil, false
 		s.mu.Unlock()
+		for _, defect := range defects {
+			t.Errorf("simulator: internal error, please report it: %s", defect)
+		}
 		for _, call := range unsupported {
 			t.Errorf("simulator: %s is not simulated", call)
 		}

@@ -211,11 +211,19 @@ func (c controlled) Document(target string) (status int, body []byte) {
 	defer func() { hangUp(broken) }()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now := c.clock.now()
-	reply, due, done := c.state.Step(now, &kernel.Request{
+	now := c.currentTime()
+	request := &kernel.Request{
 		Method: http.MethodGet, BaseURL: pageURL, Path: r.URL.Path, RawPath: r.URL.RawPath, Query: r.URL.RawQuery,
 		As: c.signedIn(r.URL.Path),
-	})
+	}
+	entries := c.journal.total()
+	defer func() {
+		if p := recover(); p != nil {
+			failed := c.recovered(now, request, entries, p)
+			status, body = failed.Status, failed.Body
+		}
+	}()
+	reply, due, done := c.state.Step(now, request)
 	c.journal.changes(due)
 	c.journal.changes(done)
 	broken = c.supervise(now)

@@ -23,6 +23,9 @@ type Entry struct {
 	// entry is a change. Route is the simulator's rule that answered.
 	Method, Path, Query, Route string
 	Status                     int
+	// ValidateOnly reports that a TiDB Cloud request only asked for a validation. For example,
+	// validating an endpoint and registering it have the same method, path and route.
+	ValidateOnly bool `json:",omitzero"`
 	// Fault is the fault that the call met, or "". Status is what the cloud
 	// answered, even if the reply did not arrive.
 	Fault FaultKind

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/redact"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
 
 // journal keeps the latest entries in blocks that are never copied.
@@ -20,6 +21,7 @@ type journal struct {
 	forgotten int // number of dropped entries
 
 	unsupported []string // calls that are not simulated, for ReportTo
+	defects     []string // panics, for ReportTo
 
 	secrets *kernel.Secrets // of the world
 }
@@ -104,6 +106,9 @@ func (j *journal) forget() {
 
 func (j *journal) changes(changes []kernel.Change) {
 	for _, c := range changes {
+		if c.Resource == world.InternalError {
+			j.noteDefect("an operation was abandoned: " + c.To)
+		}
 		j.add(heldEntry{Entry: Entry{
 			Time: c.Time, Cloud: string(c.Cloud), Resource: c.Resource, From: c.From, To: c.To,
 			Caller: c.Cause.Caller, Command: c.Cause.Command, Cause: c.Cause.Entry,
@@ -118,6 +123,7 @@ func (j *journal) record(now time.Time, r *kernel.Request, header map[string][]s
 	e := heldEntry{Entry: Entry{
 		Time: now, Cloud: string(reply.Cloud), Method: r.Method, Path: r.Path, Query: redact.Query(r.Query), Route: reply.Route, Status: reply.Status,
 		Behind: behind, Caller: r.Cause.Caller,
+		ValidateOnly: reply.Cloud == kernel.TiDBCloud && r.Method != "GET" && kernel.QueryValue(r.Query, "validateOnly") == "true",
 	}}
 	if met != nil {
 		e.Fault, e.FaultID, e.Cause = met.Kind, met.id, met.entry

@@ -29,7 +29,11 @@ func (j Journal) WriteMermaid(w io.Writer) error {
 		origin, caller := causes.of(e), callers[e.Caller]
 		switch {
 		case e.Method != "":
-			fmt.Fprintf(&b, "    %s->>%s: %s %s\n", caller, e.Cloud, e.Method, mermaidText(shortID(e.Path)))
+			request := e.Method + " " + mermaidText(shortID(e.Path))
+			if e.ValidateOnly {
+				request += " (validate only)"
+			}
+			fmt.Fprintf(&b, "    %s->>%s: %s\n", caller, e.Cloud, request)
 			reply := fmt.Sprint(e.Status)
 			if e.Fault != "" {
 				reply += " (" + string(e.Fault) + ")"

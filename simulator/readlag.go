@@ -221,7 +221,9 @@ func (r *replica) answer(q *kernel.Request, as string) kernel.Reply {
 // another returns a simulator in the state that this one had at its start, in which
 // the record can be played.
 func (s *Simulator) another() *Simulator {
-	return newAt(Options{
-		Clock: Clock{speed: s.clock.speed}, Seed: s.seed, Durations: s.durations, JournalLimit: -1,
-	}, s.started)
+	o := Options{
+		Clock: s.clock.Clock, Seed: s.seed, Durations: s.durations, RateLimit: s.rateLimit, ThrottleAzure: s.throttle, ReadLag: s.readLag, JournalLimit: -1,
+	}
+	o.setOverrides(s.overrides)
+	return newAt(o, s.started)
 }

@@ -57,6 +57,11 @@ func (s *Simulator) settle(now time.Time) {
 func (s *Simulator) playBack(step savedStep) (reply kernel.Reply, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("internal error in the simulator: %v", p)
+		}
+	}()
 	s.settle(step.At)
 	// An earlier step may have used fewer IDs than it did originally, for example because two
 	// secrets that differed are both redacted. That must not change the IDs of this step.

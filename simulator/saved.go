@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ type savedHead struct {
 	ReadLag       json.RawMessage `json:",omitempty"` // at the start, a ReadLag
 	Started       time.Time
 	Now           time.Time
+	Account       world.AccountOverrides `json:",omitzero"`
 }
 
 // savedStep is a request or a command of the back door that may have changed the world.
@@ -87,7 +89,7 @@ func (s *Simulator) Save(w io.Writer) error {
 	)
 	s.locked(func(now time.Time) {
 		if out.Steps, err = s.recorder.kept(); err == nil {
-			out.savedHead = savedHead{savedFormat, s.seed, s.durations, s.rateLimit, s.throttle, nil, s.started, now}
+			out.savedHead = savedHead{savedFormat, s.seed, s.durations, s.rateLimit, s.throttle, nil, s.started, now, s.overrides}
 			out.Checksums, published = s.state.Checksums(), s.state.Secrets().Published()
 		}
 	})
@@ -140,6 +142,7 @@ func (out saved) write(w io.Writer, published *kernel.Secrets) error {
 // continues from the saved time, the backend and authority behind the endpoints, and
 // the limits; nil options mean the defaults. The new simulator records, so that it can
 // be saved again; [Simulator.ReportTo] ties it to a test. Load also reads older formats; Save writes the current one.
+// A RateLimit that is not zero overrides the saved one.
 // What was accepted when the world was saved is in it, even if the clouds refuse it by now.
 //
 // Load rebuilds the state by replaying the saved requests and commands. It returns an error if
@@ -167,7 +170,11 @@ func Load(r io.Reader, options *Options) (*Simulator, error) {
 	if options != nil {
 		o = *options
 	}
-	o.Seed, o.Durations, o.RateLimit, o.ThrottleAzure, o.Record = in.Seed, in.Durations, in.RateLimit, in.ThrottleAzure, true
+	o.Seed, o.Durations, o.RateLimit, o.ThrottleAzure, o.Record = in.Seed, in.Durations, cmp.Or(o.RateLimit, in.RateLimit), in.ThrottleAzure, true
+	o.setOverrides(in.Account)
+	if err := o.Validate(); err != nil {
+		return nil, fmt.Errorf("simulator: load: field Account: %w", err)
+	}
 	o.ReadLag = ReadLag{}
 	if len(in.ReadLag) > 0 {
 		if err := json.Unmarshal(in.ReadLag, &o.ReadLag); err != nil {

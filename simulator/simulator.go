@@ -88,6 +88,12 @@ type Options struct {
 	// fault is not among them, nor are headers. By default the journal of a loaded world
 	// begins empty.
 	KeepHistory bool
+
+	// SubscriptionID and APIKey replace the generated values of [Simulator.Account], for tests
+	// whose fixtures already contain them. The subscription ID must be a GUID, and the key needs
+	// both parts. [Simulator.Save] writes them to the state, so do not use a real API key.
+	SubscriptionID string
+	APIKey         APIKey
 }
 
 // Simulator is Azure and TiDB Cloud in one process. Create one with [New]. All its
@@ -97,6 +103,7 @@ type Options struct {
 type Simulator struct {
 	clock   *clock
 	latency time.Duration
+	instant bool // some work takes no time, see NoDurations
 
 	mu      sync.Mutex
 	state   *world.State
@@ -128,17 +135,21 @@ type Simulator struct {
 
 	reporting bool // to a test, see ReportTo
 
-	account Account
+	account   Account
+	overrides world.AccountOverrides
 }
 
 // New returns a simulator with one customer, see [Simulator.Account]: a tenant, a
 // subscription, an application that owns the subscription, an organization with a
 // default project, and an API key with the role Organization Owner. Nil options mean
-// the defaults.
+// the defaults. New panics if [Options.Validate] returns an error.
 func New(options *Options) *Simulator {
 	var o Options
 	if options != nil {
 		o = *options
+	}
+	if err := o.Validate(); err != nil {
+		panic(err.Error())
 	}
 	return newAt(o, time.Time{})
 }
@@ -150,9 +161,9 @@ func newAt(o Options, started time.Time) *Simulator {
 		rateLimit = -1
 	}
 	s := &Simulator{
-		clock: newClock(o.Clock, started), latency: o.Latency,
+		clock: newClock(o.Clock, started), latency: o.Latency, instant: o.Durations.instant(),
 		seed: o.Seed, durations: o.Durations, rateLimit: o.RateLimit, throttle: o.ThrottleAzure,
-		state:   world.New(world.Settings{Seed: o.Seed, Durations: kernel.Durations(o.Durations), RateLimit: rateLimit, ThrottleAzure: o.ThrottleAzure, Speed: o.Clock.speed, ReadLag: o.ReadLag.text()}),
+		state:   world.New(world.Settings{Seed: o.Seed, Durations: kernel.Durations(o.Durations), RateLimit: rateLimit, ThrottleAzure: o.ThrottleAzure, Speed: o.Clock.speed, ReadLag: o.ReadLag.text(), Account: o.overrides()}),
 		bodies:  newBudget(o.BodyBytes),
 		backend: o.Backend, lines: map[*line]struct{}{}, servers: map[world.Destination]*tls.Config{},
 		authority: o.Authority,
@@ -163,6 +174,7 @@ func newAt(o Options, started time.Time) *Simulator {
 		s.recorder = newRecorder(o.RecordBytes)
 	}
 	c := s.state.AddCustomer(s.started)
+	s.overrides = s.state.Overrides()
 	s.account = Account{
 		TenantID: c.TenantID, ClientID: c.ClientID, ClientSecret: Secret(c.ClientSecret), SubscriptionID: c.SubscriptionID,
 		ProjectID: c.ProjectID, APIKey: APIKey{c.Key.Public, Secret(c.Key.Private)},
@@ -177,7 +189,7 @@ func (s *Simulator) locked(f func(now time.Time)) {
 	defer func() { hangUp(broken) }()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := s.clock.now()
+	now := s.currentTime()
 	s.state.Settle(now)
 	due := s.state.Changes()
 	s.journal.changes(due)

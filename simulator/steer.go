@@ -24,6 +24,9 @@ type Cluster struct {
 	// JustCreated starts the endpoint service in the CREATING state. It becomes ACTIVE after
 	// Durations.ServiceCreation. By default, the service is ACTIVE from the start.
 	JustCreated bool `json:"justCreated,omitzero"`
+	// ID is the cluster's ID, for tests whose fixtures already contain one. It may have up to 64
+	// letters, digits, hyphens and underscores. By default, the ID is generated from the seed.
+	ID string `json:"clusterId,omitzero"`
 }
 
 // ClusterIDs are the IDs of an added cluster, its node group and its endpoint service.
@@ -38,7 +41,8 @@ type ClusterIDs struct {
 }
 
 // AddCluster adds an ACTIVE cluster with one node group to TiDB Cloud. It panics if the region
-// ID does not have the form provider-code, or if the project does not exist.
+// ID does not have the form provider-code, if the project does not exist, or if Cluster.ID is
+// malformed or in use.
 func (s *Simulator) AddCluster(c Cluster) ClusterIDs {
 	return ClusterIDs(must[tidbcloud.ClusterIDs](s, "AddCluster", tidbcloud.Cluster(c)))
 }
@@ -60,6 +64,9 @@ type VirtualNetwork struct {
 	// AddressPrefix is the range of the network and of its subnet in CIDR notation.
 	// The default is 10.0.0.0/16.
 	AddressPrefix string `json:"addressPrefix,omitzero"`
+	// SubnetPrefix gives the subnet only a part of AddressPrefix, which leaves room for
+	// [Simulator.AddSubnet]. By default, the subnet spans the network.
+	SubnetPrefix string `json:"subnetPrefix,omitzero"`
 }
 
 // AddVirtualNetwork adds a virtual network with one subnet and returns the subnet's resource
@@ -75,8 +82,8 @@ func (s *Simulator) AddResourceGroup(name, location string) (id string) {
 }
 
 // FailNextAcceptance makes the next endpoint that the cluster accepts become FAILED with this
-// message instead of ACTIVE. It returns a [*CommandError] if the cluster does not exist or
-// 1,000 failures are already pending.
+// message instead of ACTIVE. Each call schedules one more failure. It returns a [*CommandError]
+// if the cluster does not exist or 1,000 failures are already pending.
 func (s *Simulator) FailNextAcceptance(clusterID, message string) error {
 	_, err := try[world.FailureResult](s, "FailNextAcceptance", world.FailAcceptanceArguments{ClusterID: clusterID, Message: message})
 	return err
@@ -88,8 +95,8 @@ func (s *Simulator) FailNextAcceptance(clusterID, message string) error {
 // it starts an operation.
 //
 // The resource can belong to any provider and does not have to exist yet. Its ID is
-// case-insensitive. To use another code or to fail several operations, inject a [Fault] with
-// Later set.
+// case-insensitive. Each call schedules one more failure. To use another code, inject a [Fault]
+// with Later set.
 //
 // FailNextOperation returns a [*CommandError] if the ID is not a resource ID or 1,000 failures
 // are already pending.

@@ -28,7 +28,8 @@ type Clouds struct {
 	TiDB   *tidbcloud.Client
 
 	// Spec names the node group, the subnet and a private endpoint called "tidb" in
-	// the subnet's resource group, which only an Options.World may have already.
+	// the subnet's resource group, which exists only with Options.EndpointState or in an
+	// Options.World.
 	Spec endpoint.Spec
 
 	// ServiceID is the resource ID of the node group's endpoint service. It is
@@ -113,6 +114,11 @@ func prepare(sim *simulator.Simulator, o Options) (*Clouds, error) {
 	}
 	if err := c.connect(); err != nil {
 		return nil, failed(err)
+	}
+	if o.EndpointState != "" {
+		if _, err := c.AddEndpoint(c.Spec.EndpointID.Name, o.EndpointState); err != nil {
+			return nil, err
+		}
 	}
 	return c, nil
 }

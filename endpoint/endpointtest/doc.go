@@ -20,6 +20,11 @@
 //		Simulator: simulator.Options{Clock: simulator.Speed(2000)},
 //	})
 //
+// To start with an endpoint that already exists, which takes no time and needs no bubble, set
+// [Options].EndpointState or call [Clouds.AddEndpoint]:
+//
+//	clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+//
 // To create your own clients, use [Clouds].AzureCredential, [Clouds].TiDBCredential and
 // [Clouds].ClientOptions. The client options work with any client built on azcore. To inject
 // faults, use [Clouds].Simulator.

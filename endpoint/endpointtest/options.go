@@ -36,10 +36,14 @@ type Options struct {
 
 	// World is a simulator to go on with, such as one from [simulator.Load]. Nil means a
 	// new one. A World has its settings, so Simulator must be zero. Cluster and
-	// VirtualNetwork then say what the spec names: the first cluster with the name,
+	// VirtualNetwork then say what the spec names: the first cluster with the ID, name,
 	// region and project that are set, and the network and subnet of these names. A
 	// cluster or network that the World does not have is added.
 	World *simulator.Simulator
+
+	// EndpointState adds the endpoint that [Clouds].Spec names, already in this state. By
+	// default, the endpoint does not exist yet.
+	EndpointState simulator.EndpointState
 }
 
 // orDefault returns a copy of o, or the zero Options if o is nil.

@@ -66,7 +66,7 @@ func TestRegion(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err = clouds.Client.Plan(t.Context(), clouds.Spec, nil)
-			if mismatch := err != nil && strings.Contains(err.Error(), "its virtual network is in "+c.location); mismatch != c.mismatch {
+			if mismatch := err != nil && strings.Contains(err.Error(), "virtual network is in "+c.location); mismatch != c.mismatch {
 				t.Errorf("Plan says %v, want another region refused: %t", err, c.mismatch)
 			}
 		})

@@ -15,6 +15,9 @@ import (
 // simulator returns Options.World or a new simulator.
 func (o Options) simulator() (*simulator.Simulator, error) {
 	if o.World == nil {
+		if err := o.Simulator.Validate(); err != nil {
+			return nil, failed(err)
+		}
 		return simulator.New(&o.Simulator), nil
 	}
 	if !reflect.ValueOf(o.Simulator).IsZero() {
@@ -28,7 +31,7 @@ func (o Options) simulator() (*simulator.Simulator, error) {
 func (o Options) cluster(sim *simulator.Simulator) (ids simulator.ClusterIDs, regionID string) {
 	fits := func(want, found string) bool { return want == "" || want == found }
 	for _, c := range sim.Snapshot().Clusters {
-		if c.State != "DELETING" && fits(o.Cluster.DisplayName, c.DisplayName) && fits(o.Cluster.RegionID, c.RegionID) && fits(o.Cluster.ProjectID, c.ProjectID) {
+		if c.State != "DELETING" && fits(strings.TrimSpace(o.Cluster.ID), c.ID) && fits(o.Cluster.DisplayName, c.DisplayName) && fits(o.Cluster.RegionID, c.RegionID) && fits(o.Cluster.ProjectID, c.ProjectID) {
 			group := c.NodeGroups[0] // the default one, which no cluster is without
 			return simulator.ClusterIDs{ClusterID: c.ID, NodeGroupID: group.ID, ServiceID: group.ServiceID}, c.RegionID
 		}

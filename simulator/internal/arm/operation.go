@@ -27,9 +27,6 @@ type Operation struct {
 	end, forgotten kernel.Event
 }
 
-// Failure is how an operation that was told to fail ends.
-type Failure struct{ Code, Message string }
-
 // operationMemory is how long clients can poll a finished operation (assumed).
 const operationMemory = 24 * time.Hour
 
@@ -40,8 +37,7 @@ func (s *State) NewOperation(now time.Time, name, subscription, key string, take
 		ID: s.IDs.GUID(), Name: name, Started: now, Due: now.Add(takes),
 		Resource: key, Deletes: deletes, Subscription: subscription,
 	}
-	if failure, failing := s.Failing[key]; failing {
-		delete(s.Failing, key)
+	if failure, failing := s.Failing.Take(key); failing {
 		op.Err = ProviderError(500, failure.Code, failure.Message)
 	}
 	s.Operations[op.ID] = op

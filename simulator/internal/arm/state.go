@@ -21,9 +21,9 @@ type State struct {
 	Locks         lock.Set
 	Roles         role.Set // those of requests
 	Operations    map[string]*Operation
-	Failing       map[string]Failure // the next operation on a resource fails so
-	counters      map[string]int     // see NextNumber
-	EndpointLimit int                // private endpoints in a virtual network; 0 means no limit
+	Failing       kernel.Failures // scripted outcomes of the next operations, by resource key
+	counters      map[string]int  // see NextNumber
+	EndpointLimit int             // private endpoints in a virtual network; 0 means no limit
 	EndpointNames HeldNames
 	EndpointsFull bool // no virtual network has room for another private endpoint
 	throttles     bool

@@ -28,15 +28,20 @@ type Options struct {
 	stopTimeout time.Duration // 0 for the usual one
 }
 
-// Main runs the command until it is interrupted. A second interrupt ends requests
+// Main runs the command until it is interrupted or its terminal closes. A second interrupt ends requests
 // under way, too; the world is saved all the same.
 func Main(name string, o Options) {
 	ctx, stop := context.WithCancel(context.Background())
 	hurry, stopNow := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	// A closing terminal can send several hangups, so they do not count as a second interrupt.
+	hangup := hangups()
 	go func() {
-		<-signals
+		select {
+		case <-signals:
+		case <-hangup:
+		}
 		stop()
 		<-signals
 		stopNow()
@@ -80,7 +85,7 @@ func runUntil(ctx, hurry context.Context, name string, o Options, args []string,
 	defer s.cleanup()
 	env := s.environment()
 	if c.env != "" {
-		if err := writePrivate(c.env, env); err != nil {
+		if err := writeWithMode(c.env, env, c.envMode); err != nil {
 			s.stop()
 			return fmt.Errorf("cannot write the -env file: %w", err)
 		}

@@ -67,6 +67,9 @@ func TestContainer(t *testing.T) {
 	if env, err := os.ReadFile(filepath.Join(root, "shared", "sim.env")); err != nil || !strings.Contains(string(env), "PRIVATELINKSIM_URL='https://simulator:") || !strings.Contains(string(env), "SSL_CERT_FILE='/shared/ca.pem'") {
 		t.Errorf("the environment for others is\n%s, %v", env, err)
 	}
+	if info, err := os.Stat(filepath.Join(root, "shared", "sim.env")); err != nil || info.Mode().Perm()&0o004 == 0 {
+		t.Errorf("clients that are not root cannot read the environment file: %v, %v", info, err)
+	}
 	if err := server.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

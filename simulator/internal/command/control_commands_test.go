@@ -216,6 +216,19 @@ func TestCommandsFromBothDoors(t *testing.T) {
 		}
 		d.same("CutIdleConnections", `{"idle":"4m","kind":"silence"}`, map[string]any{"cut": cut})
 
+		second, err := sim.AddSubnet(network, "second", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.same("AddSubnet", q(`{"networkId":%q,"name":"second"}`, network), map[string]any{"subnetId": second})
+		added, err := sim.AddEndpoint(simulator.Endpoint{Name: "added", SubnetID: second, State: "Failed", Tags: map[string]string{"a": "b"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.same("AddEndpoint", q(`{"name":"added","subnetId":%q,"state":"Failed","tags":{"a":"b"}}`, second), map[string]any{"endpointId": added})
+		d.same("RevokeAPIKey", q(`{"publicKey":%q}`, key.Public), sim.RevokeAPIKey(key.Public))
+		d.same("SetTiDBCloudBehavior", `{"notFoundStatus":500}`, sim.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: 500}))
+
 		d.same("Snapshot", "", sim.Snapshot())
 		created, err := sim.Apply("EndpointTimes", nil)
 		if err != nil {

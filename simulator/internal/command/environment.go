@@ -69,9 +69,9 @@ func (s *server) unproxied(variable string) string {
 	return strings.Join(append(hosts, u.Hostname()), ",")
 }
 
-// writePrivate writes a file that only its owner can read, whoever could read what
+// writeWithMode writes a file with these permissions, whoever could read what
 // was there before. What is no regular file, such as a pipe, stays as it is.
-func writePrivate(path, text string) (err error) {
+func writeWithMode(path, text string, mode os.FileMode) (err error) {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -86,7 +86,7 @@ func writePrivate(path, text string) (err error) {
 		return err
 	}
 	if info.Mode().IsRegular() {
-		if err := file.Chmod(0o600); err != nil {
+		if err := file.Chmod(mode); err != nil {
 			return err
 		}
 	}

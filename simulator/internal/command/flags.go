@@ -20,12 +20,17 @@ import (
 // config is what the command line says.
 type config struct {
 	listen, env, state string
+	scenario           string
+	envMode            os.FileMode
 	backend            simulator.Backend // nil for none
 	library            Library           // nil for none
 	clock              simulator.Clock
 	durations          simulator.Durations
 	speed              float64 // simulated seconds in a real one
 	seed               uint64
+	seeded             bool // -seed is set
+	rateLimit          int
+	responseLatency    time.Duration // in simulated time
 	// Of simulator.Options, with its defaults and meanings.
 	journalLimit, journalBytes, recordBytes, bodyBytes int
 
@@ -62,7 +67,14 @@ In a second terminal, load the variables and send a request:
       "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
 
 Scripts must wait for the "# ready" line before they load sim.env.
-The simulator starts with one cluster and one subnet.
+The simulator starts with one cluster and one subnet. To start with other
+resources, pass a file such as this one to -scenario:
+
+  clusters:
+    - {name: orders, id: 1234}
+  endpoints:
+    - {name: web, state: Active}
+    - {name: batch, state: Failed}
 
 All services share one base URL:
 
@@ -94,7 +106,7 @@ Control API:
   DELETE /_sim/faults             Remove all faults
   GET    /_sim/state              Export the simulator state
   PUT    /_sim/state              Replace the simulator state with an exported one
-  POST   /_sim/reset              Reset the simulator, keeping the same seed
+  POST   /_sim/reset              Reset the simulator to its scenario, keeping the same seed
   POST   /_sim/inspect            Diagnose an endpoint, if this server supports it:
                                   {"clusterId":"1078","nodeGroupId":"1079","endpointId":"/subscriptions/..."}
   POST   /_sim/plan-disconnect    List the actions that delete an endpoint; same body as inspect
@@ -113,7 +125,7 @@ in your browser cannot call it.
 To serve clients on another host or in another container, set a host name that
 they can resolve, and write the files to a shared directory:
 
-  %[1]s -listen 0.0.0.0:8443 -insecure-expose -name simulator -ca /shared/ca.pem -env /shared/sim.env
+  %[1]s -listen 0.0.0.0:8443 -insecure-expose -name simulator -ca /shared/ca.pem -env /shared/sim.env -env-mode 0644
 
 These clients must wait for /_sim/health to respond before they load sim.env. To
 call the control API, they must send "Authorization: Bearer $PRIVATELINKSIM_TOKEN".
@@ -135,7 +147,7 @@ Flags:
 
 func parseFlags(name string, o Options, args []string, log io.Writer) (config, error) {
 	c := config{backend: o.Backend, library: o.Library, writeTimeout: writeTimeout, stopTimeout: cmp.Or(o.stopTimeout, stopTimeout)}
-	var latency, address, names string
+	var latency, address, names, envMode string
 	var expose bool
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)
 	flags.SetOutput(log)
@@ -145,9 +157,13 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	}
 	flags.StringVar(&c.listen, "listen", "127.0.0.1:0", "`address` to listen on; port 0 selects a free port")
 	flags.StringVar(&latency, "latency", "60", "simulation `speed`: instant, realistic, or the number of simulated seconds per real second")
-	flags.Uint64Var(&c.seed, "seed", 0, "seed for all generated IDs, keys and secrets (default random)")
-	flags.StringVar(&c.env, "env", "", "also write the environment variables to this `file`, readable only by you")
-	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save it there on exit; a saved state overrides -seed, and the file is locked while the server runs")
+	flags.Uint64Var(&c.seed, "seed", 0, "seed for all generated IDs, keys and secrets, and for the CA certificate (default random)")
+	flags.StringVar(&c.env, "env", "", "also write the environment variables to this `file`")
+	flags.StringVar(&envMode, "env-mode", "0600", "octal `permissions` of the -env file; use 0644 if clients run as another user")
+	flags.StringVar(&c.scenario, "scenario", "", "start from the clusters, networks, endpoints and faults in this YAML or JSON `file`, and return to them on reset; the file is only read")
+	flags.IntVar(&c.rateLimit, "rate-limit", 0, "maximum TiDB Cloud `requests` per API key per simulated minute; a negative value means no limit (default 100, or no limit with -latency instant)")
+	flags.DurationVar(&c.responseLatency, "response-latency", 0, "delay every cloud response by this real `duration`, such as 200ms")
+	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save it there on exit; a saved state overrides -seed and -scenario, and the file is locked while the server runs")
 	flags.StringVar(&address, "backend", "", "forward connections through endpoints to the database server at this `address`, such as 127.0.0.1:3306")
 	flags.IntVar(&c.journalLimit, "journal-limit", 10_000, "maximum number of journal `entries` to keep; a negative value disables the journal, and 0 selects the default")
 	flags.IntVar(&c.journalBytes, "journal-bytes", 16<<20, "maximum size of the journal in `bytes`; a negative value means no limit, and 0 selects the default")
@@ -170,7 +186,15 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	if flags.NArg() > 0 {
 		return c, fmt.Errorf("unexpected argument %q; run with -help for usage", flags.Arg(0))
 	}
-	if !isSet(flags, "seed") {
+	mode, err := strconv.ParseUint(strings.TrimPrefix(envMode, "0o"), 8, 9)
+	if err != nil {
+		return c, fmt.Errorf("invalid -env-mode %q: use octal permissions, such as 0644", envMode)
+	}
+	c.envMode = os.FileMode(mode)
+	if c.responseLatency < 0 || c.responseLatency > time.Hour {
+		return c, fmt.Errorf("invalid -response-latency %v: use a duration from 0 to 1h", c.responseLatency)
+	}
+	if c.seeded = isSet(flags, "seed"); !c.seeded {
 		// Secrets that anybody could compute would be none.
 		c.seed = rand.Uint64()
 	}
@@ -207,6 +231,11 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 		c.backend = simulator.BackendAt(address)
 	}
 	c.clock, c.durations, c.speed, err = parseLatency(latency)
+	c.responseLatency = time.Duration(float64(c.responseLatency) * c.speed)
+	if latency == "instant" {
+		// The clock runs in real time, so the limit would stall a test suite for up to a minute.
+		c.rateLimit = cmp.Or(c.rateLimit, -1)
+	}
 	return c, err
 }
 

@@ -39,7 +39,7 @@ const (
 func start(c config, log io.Writer) (*server, error) {
 	w, err := newWorld(c)
 	if err != nil {
-		return nil, fmt.Errorf("-state %s: %w", c.state, err)
+		return nil, err
 	}
 	listener, err := net.Listen("tcp", c.listen)
 	if err != nil {

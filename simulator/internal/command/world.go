@@ -1,11 +1,14 @@
 package command
 
 import (
+	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/scenario"
 	"github.com/tidb-azure/tidbprivatelink/internal/statefile"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -16,6 +19,7 @@ type world struct {
 	config    config
 	authority *simulator.Authority // of every simulator
 	state     *statefile.File      // nil for none
+	scenario  *scenario.Scenario   // nil for none
 	current   atomic.Pointer[seeded]
 
 	loading  sync.Mutex    // a state is being put
@@ -35,31 +39,52 @@ type seeded struct {
 // ownNetwork is in a group of its own, so that programs can add networks as if there were none.
 var ownNetwork = simulator.VirtualNetwork{ResourceGroup: "privatelinksim", Name: "privatelinksim"}
 
-// newWorld starts from the state file, if there is one.
-func newWorld(c config) (*world, error) {
-	w := &world{config: c, authority: simulator.NewAuthority(), stopping: make(chan struct{})}
-	var saved io.ReadCloser
-	if c.state != "" {
-		state, err := statefile.Open(c.state)
+// newWorld starts from the state file if there is one, and otherwise from the scenario.
+func newWorld(c config) (_ *world, err error) {
+	w := &world{config: c, authority: new(simulator.Authority), stopping: make(chan struct{})}
+	defer func() {
 		if err != nil {
-			return nil, err
-		}
-		w.state = state
-		if saved, err = state.Read(); err != nil {
 			w.close()
-			return nil, err
+		}
+	}()
+	if c.scenario != "" {
+		if w.scenario, err = scenario.Read(c.scenario); err != nil {
+			return nil, fmt.Errorf("-scenario: %w", err)
 		}
 	}
-	if saved == nil {
-		w.replace(w.fresh(c.seed))
-		return w, nil
+	// This also checks the scenario if the state file replaces the result.
+	first, err := w.fresh(c.seed, simulator.Account{})
+	if err != nil {
+		return nil, fmt.Errorf("-scenario: %w", err)
 	}
-	defer saved.Close()
-	if err := w.load(saved); err != nil {
-		w.close()
-		return nil, err
+	if c.state != "" {
+		if err := w.openState(); err != nil {
+			return nil, fmt.Errorf("-state %s: %w", c.state, err)
+		}
+	}
+	if w.current.Load() == nil {
+		w.replace(first)
+	}
+	// The simulators already point to the authority, but a saved seed is known only now.
+	if c.state != "" || c.seeded {
+		*w.authority = *simulator.NewAuthorityFromSeed(w.home.Seed())
+	} else {
+		*w.authority = *simulator.NewAuthority()
 	}
 	return w, nil
+}
+
+// openState locks the state file and loads it if it exists.
+func (w *world) openState() (err error) {
+	if w.state, err = statefile.Open(w.config.state); err != nil {
+		return err
+	}
+	saved, err := w.state.Read()
+	if err != nil || saved == nil {
+		return err
+	}
+	defer saved.Close()
+	return w.load(saved)
 }
 
 func (w *world) close() { w.state.Close() }
@@ -69,7 +94,8 @@ func (w *world) replace(next *seeded) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.home == nil {
-		w.home = simulator.New(&simulator.Options{Seed: next.sim.Seed(), JournalLimit: -1})
+		account := next.sim.Account()
+		w.home = simulator.New(&simulator.Options{Seed: next.sim.Seed(), SubscriptionID: account.SubscriptionID, APIKey: account.APIKey, JournalLimit: -1})
 		w.current.Store(next)
 		return
 	}
@@ -86,7 +112,7 @@ func (w *world) load(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	w.replace(&seeded{sim, firstCluster(sim), ownSubnet(sim)})
+	w.replace(&seeded{sim, firstCluster(sim), w.ownSubnet(sim)})
 	return nil
 }
 
@@ -100,21 +126,41 @@ func (w *world) save() error {
 
 // reset starts over. The seed of the first world makes the same IDs, keys and
 // secrets, so programs can go on with theirs.
-func (w *world) reset() { w.replace(w.fresh(w.home.Seed())) }
-
-// fresh is a world as a server starts with it.
-func (w *world) fresh(seed uint64) *seeded {
-	options := w.options()
-	options.Seed = seed
-	sim := simulator.New(options)
-	cluster := sim.AddCluster(simulator.Cluster{})
-	return &seeded{sim, cluster, sim.AddVirtualNetwork(ownNetwork)}
+func (w *world) reset() error {
+	next, err := w.fresh(w.home.Seed(), w.home.Account())
+	if err == nil {
+		w.replace(next)
+	}
+	return err
 }
 
-// ownSubnet returns the ID of the subnet of ownNetwork, or "" if the world does not have it.
-func ownSubnet(sim *simulator.Simulator) string {
+// fresh is a world as a server starts with it.
+func (w *world) fresh(seed uint64, account simulator.Account) (*seeded, error) {
+	options := w.options()
+	options.Seed, options.SubscriptionID, options.APIKey = seed, account.SubscriptionID, account.APIKey
+	if w.scenario != nil {
+		sim, err := w.scenario.Build(*options)
+		if err != nil {
+			return nil, err
+		}
+		return &seeded{sim, firstCluster(sim), w.ownSubnet(sim)}, nil
+	}
+	sim := simulator.New(options)
+	cluster := sim.AddCluster(simulator.Cluster{})
+	return &seeded{sim, cluster, sim.AddVirtualNetwork(ownNetwork)}, nil
+}
+
+// ownSubnet returns the ID of the scenario's first subnet or of the subnet of ownNetwork, or ""
+// if the simulator has neither.
+func (w *world) ownSubnet(sim *simulator.Simulator) string {
+	subnetIDs := sim.Snapshot().SubnetIDs
+	if w.scenario != nil {
+		if id := w.scenario.SubnetID(sim.Account().SubscriptionID); slices.Contains(subnetIDs, id) {
+			return id
+		}
+	}
 	network := "/resourceGroups/" + ownNetwork.ResourceGroup + "/providers/Microsoft.Network/virtualNetworks/" + ownNetwork.Name + "/"
-	for _, id := range sim.Snapshot().SubnetIDs {
+	for _, id := range subnetIDs {
 		if strings.Contains(id, network) {
 			return id
 		}
@@ -128,6 +174,7 @@ func (w *world) options() *simulator.Options {
 	return &simulator.Options{
 		Clock: c.clock, Durations: c.durations, Record: true, RecordBytes: c.recordBytes, BodyBytes: c.bodyBytes,
 		JournalLimit: c.journalLimit, JournalBytes: c.journalBytes, KeepHistory: true, Backend: c.backend, Authority: w.authority,
+		RateLimit: c.rateLimit, Latency: c.responseLatency,
 	}
 }
 

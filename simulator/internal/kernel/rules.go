@@ -29,6 +29,7 @@ const (
 	DeploymentsAuthorized // for each resource of the template
 	_                     // state files contain these two numbers
 	_
+	FailuresQueue // a second scripted failure for a target no longer replaces the first
 
 	endOfRules
 )

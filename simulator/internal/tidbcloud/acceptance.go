@@ -75,8 +75,8 @@ func (s *State) ConnectionRemoved(at time.Time, g *NodeGroup, endpointID string)
 // creates the DNS record.
 func (s *State) accept(now time.Time, conn *Connection) {
 	s.setEndpointState(now, conn, EndpointPending, "")
-	conn.failMessage = s.FailingAcceptances[conn.Group.Cluster.ID]
-	delete(s.FailingAcceptances, conn.Group.Cluster.ID)
+	failure, _ := s.FailingAcceptances.Take(conn.Group.Cluster.ID)
+	conn.failMessage = failure.Message
 	conn.due = now.Add(s.Durations.Acceptance)
 	s.planFor(conn, now.Add(min(s.Durations.Approval, s.Durations.Acceptance)), s.approveConnection)
 	s.planFor(conn, conn.due, s.completeAcceptance)

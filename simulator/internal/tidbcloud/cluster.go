@@ -111,6 +111,7 @@ func specDisplayName(key string) string {
 // of p.
 func (s *State) AddCluster(now time.Time, p Cluster) ClusterIDs {
 	cl := newCluster(now, p.DisplayName, p.RegionID, p.ProjectID, "")
+	cl.ID = p.ID
 	s.register(cl)
 	cl.State = ClusterActive
 	g := cl.Groups[0]
@@ -139,7 +140,7 @@ func newCluster(now time.Time, name, region, project, createdBy string) *cluster
 
 // register draws the IDs of a cluster and adds it.
 func (s *State) register(cl *cluster) {
-	cl.ID, cl.hash = s.IDs.Decimal("107", 20, 6), s.IDs.Hash(12)
+	cl.ID, cl.hash = cmp.Or(cl.ID, s.IDs.Decimal("107", 20, 6)), s.IDs.Hash(12)
 	for _, g := range cl.Groups {
 		s.nameGroup(g)
 	}

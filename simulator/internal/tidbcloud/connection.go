@@ -221,8 +221,8 @@ func (c *call) createConnection() kernel.Reply {
 	if conn == nil {
 		conn = c.s.addConnection(g, a)
 	}
-	conn.number, conn.Address = a.Number, address
-	c.s.accept(c.now, conn)
+	conn.number = a.Number
+	c.s.Register(c.now, conn, address)
 	return c.waiting(c.reply(conn.wire()), conn.due)
 }
 
@@ -271,9 +271,7 @@ func (c *call) deleteConnection() kernel.Reply {
 		return c.fail(forbidden(conn.Group.Cluster.Project))
 	}
 	if conn.State != EndpointDeleting {
-		c.s.setEndpointState(c.now, conn, EndpointDeleting, "")
-		conn.due = c.now.Add(c.s.Durations.ConnectionDeletion)
-		c.s.planFor(conn, conn.due, c.s.removeConnection)
+		c.s.BeginDeletion(c.now, conn)
 	}
 	return c.waiting(c.reply(struct{}{}), conn.due)
 }

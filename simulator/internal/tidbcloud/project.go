@@ -65,6 +65,14 @@ func (s *State) AddKey(role Role, projects ...string) (public, private string) {
 	return k.Public, k.private
 }
 
+// ReplaceKey gives an API key other public and private parts.
+func (s *State) ReplaceKey(old, public, private string) {
+	k := s.Keys[old]
+	delete(s.Keys, old)
+	k.Public, k.private = public, private
+	s.Keys[public] = k
+}
+
 // reaches reports whether the key may read the project.
 func (k *APIKey) reaches(project string) bool {
 	return k.role == OrganizationOwner || len(k.projects) == 0 || slices.Contains(k.projects, project)

@@ -7,6 +7,7 @@ type Cluster struct {
 	RegionID    string `json:"regionId,omitzero"`
 	ProjectID   string `json:"projectId,omitzero"`
 	JustCreated bool   `json:"justCreated,omitzero"`
+	ID          string `json:"clusterId,omitzero"`
 }
 
 // ClusterIDs is simulator.ClusterIDs, which describes its fields.

@@ -20,7 +20,7 @@ type State struct {
 	connection   map[string]*Connection // by ID
 	registered   map[registration]*Connection
 
-	FailingAcceptances map[string]string // the next acceptance on a cluster fails with this message
+	FailingAcceptances kernel.Failures // scripted outcomes of the next acceptances, by cluster ID
 }
 
 // New returns an organization without projects. A rate limit of zero means the

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/tidbcloud"
 )
 
@@ -40,26 +41,28 @@ func (s *State) Identity(now time.Time) Identity {
 }
 
 // identityOf returns the identity of the customer in a new world with this seed.
-func identityOf(seed uint64, now time.Time) Identity {
-	other := New(Settings{Seed: seed})
+func identityOf(a SeedArguments, now time.Time) Identity {
+	other := New(Settings{Seed: a.Seed, Account: a.AccountOverrides})
 	other.AddCustomer(now)
 	return other.Identity(now)
 }
 
 // Knows reports whether this world accepts the credentials of an Identity.
 func (s *State) Knows(id Identity) bool {
-	return s.entra.Principals[id.principal.ClientID] != nil && s.tidb.Keys[id.key.Public] != nil
+	return s.entra.Principals[id.principal.ClientID] != nil && s.tidb.Keys[id.key.Public] != nil && s.arm.Subscriptions[kernel.Lower(id.subscription)] != nil
 }
 
 // adopt makes this world accept the customer of another one. It gets the roles of this
 // world's customer, and both own its subscription. adopt draws no IDs.
 func (s *State) adopt(id Identity) {
+	clientID := s.backDoor.customer.ClientID
 	if s.entra.Principals[id.principal.ClientID] == nil {
-		clientID := s.backDoor.customer.ClientID
 		p := id.principal
 		p.Roles = s.entra.Principals[clientID].Roles
 		s.entra.Principals[p.ClientID] = &p
 		s.entra.GuestTenants = append(s.entra.GuestTenants, id.tenant)
+	}
+	if s.arm.Subscriptions[kernel.Lower(id.subscription)] == nil {
 		s.arm.AddSubscription(id.subscription)
 		s.entra.Assign(clientID, id.subscription, entra.Owner)
 	}

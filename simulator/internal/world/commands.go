@@ -42,6 +42,18 @@ var commands = []backdoor.Command[*State]{
 			id, err := s.addVirtualNetwork(a)
 			return SubnetResult{id}, err
 		}),
+	backdoor.Define(backdoor.Command[*State]{Name: "AddSubnet", Recorded: true, Prompt: true,
+		Does: "adds a subnet to a virtual network, by default with the first free /24 range, and extends the address space if needed"},
+		func(s *State, _ time.Time, a SubnetArguments) (SubnetResult, error) {
+			id, err := s.addSubnet(a)
+			return SubnetResult{id}, err
+		}),
+	backdoor.Define(backdoor.Command[*State]{Name: "AddEndpoint", Recorded: true, Prompt: true,
+		Does: "adds a private endpoint that is already Active (default), Creating, Discovered, Pending, Failed, Rejected, Disconnected or Deleting"},
+		func(s *State, now time.Time, a Endpoint) (EndpointResult, error) {
+			id, err := s.addEndpoint(now, a)
+			return EndpointResult{id}, err
+		}),
 	backdoor.Define(backdoor.Command[*State]{Name: "AddResourceGroup", Recorded: true, Prompt: true,
 		Does: "adds a resource group to the account's subscription if it does not exist"},
 		func(s *State, _ time.Time, a ResourceGroupArguments) (ResourceGroupResult, error) {
@@ -96,7 +108,7 @@ var commands = []backdoor.Command[*State]{
 	action(backdoor.Command[*State]{Name: "Adopt", Recorded: true, Prompt: true,
 		Does: "makes the simulator also accept the credentials of a simulator with another seed"},
 		func(s *State, now time.Time, a SeedArguments) error {
-			s.adopt(identityOf(a.Seed, now))
+			s.adopt(identityOf(a, now))
 			return nil
 		}),
 	action(backdoor.Command[*State]{Name: "ExpireCredentials", Told: true,

@@ -89,6 +89,7 @@ type (
 	// SeedArguments name a world by its seed.
 	SeedArguments struct {
 		Seed uint64 `json:"seed"`
+		AccountOverrides
 	}
 	// LimitArguments hold a limit; zero and less mean none. Full lets in no more, whatever
 	// the limit. For is how long it lasts; zero means until the next command.

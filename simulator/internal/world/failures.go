@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
@@ -19,6 +18,9 @@ type PendingFailure struct{ ID, Command, Target, Message, Code string }
 // operationFailed is the code of an operation that was told to fail without one.
 const operationFailed = "InternalServerError"
 
+// acceptanceFailed is the default message of a scripted failure of an acceptance.
+const acceptanceFailed = "the acceptance failed"
+
 // maxPending is how many failures may be pending. It bounds the memory of failures that
 // never happen.
 const maxPending = 1000
@@ -28,16 +30,27 @@ const maxPending = 1000
 func (s *State) PendingFailures() []PendingFailure {
 	all := []PendingFailure{}
 	for _, key := range slices.Sorted(maps.Keys(s.arm.Failing)) {
-		f := PendingFailure{operationFailureID(key), "FailNextOperation", key, s.arm.Failing[key].Message, s.arm.Failing[key].Code}
-		if f.Code == operationFailed {
-			f.Code = ""
+		for _, f := range s.arm.Failing[key] {
+			if f.Code == operationFailed {
+				f.Code = ""
+			}
+			all = append(all, PendingFailure{numbered(operationFailureID(key), f), "FailNextOperation", key, f.Message, f.Code})
 		}
-		all = append(all, f)
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.tidb.FailingAcceptances)) {
-		all = append(all, PendingFailure{acceptanceFailureID(id), "FailNextAcceptance", id, s.tidb.FailingAcceptances[id], ""})
+		for _, f := range s.tidb.FailingAcceptances[id] {
+			all = append(all, PendingFailure{numbered(acceptanceFailureID(id), f), "FailNextAcceptance", id, f.Message, ""})
+		}
 	}
 	return all
+}
+
+// numbered returns the ID of a failure, given the ID of its target's first failure.
+func numbered(firstID string, f kernel.Failure) string {
+	if f.Number == 1 {
+		return firstID
+	}
+	return fmt.Sprintf("%s.%d", firstID, f.Number)
 }
 
 // operationFailureID returns an ID that is short and has no slash, unlike key.
@@ -56,15 +69,8 @@ func (s *State) failNextOperation(resourceID, code, message string) (failureID s
 	if _, named, found := strings.Cut(key, "/providers/"); !strings.HasPrefix(key, "/subscriptions/") || !found || !strings.Contains(named, "/") {
 		return "", backdoor.Invalid(fmt.Sprintf("%q is not an Azure resource ID", resourceID), "pass an ID such as /subscriptions/{id}/resourceGroups/{name}/providers/Microsoft.Network/privateEndpoints/{name}")
 	}
-	_, again := s.arm.Failing[key]
-	if err := s.checkPending(again); err != nil {
-		return "", err
-	}
-	if s.arm.Failing == nil {
-		s.arm.Failing = map[string]arm.Failure{}
-	}
-	s.arm.Failing[key] = arm.Failure{Code: cmp.Or(code, operationFailed), Message: cmp.Or(message, "An error occurred.")}
-	return operationFailureID(key), nil
+	f, err := s.schedule(&s.arm.Failing, key, kernel.Failure{Code: cmp.Or(code, operationFailed), Message: cmp.Or(message, "An error occurred.")})
+	return numbered(operationFailureID(key), f), err
 }
 
 // failNextAcceptance makes the next acceptance of an endpoint on any node group of the
@@ -74,34 +80,34 @@ func (s *State) failNextAcceptance(clusterID, message string) (failureID string,
 	if err != nil {
 		return "", err
 	}
-	_, again := s.tidb.FailingAcceptances[cl.ID]
-	if err := s.checkPending(again); err != nil {
-		return "", err
-	}
-	if s.tidb.FailingAcceptances == nil {
-		s.tidb.FailingAcceptances = map[string]string{}
-	}
-	s.tidb.FailingAcceptances[cl.ID] = cmp.Or(message, "the acceptance failed")
-	return acceptanceFailureID(cl.ID), nil
+	f, err := s.schedule(&s.tidb.FailingAcceptances, cl.ID, kernel.Failure{Message: cmp.Or(message, acceptanceFailed)})
+	return numbered(acceptanceFailureID(cl.ID), f), err
 }
 
-// checkPending returns an error if maxPending failures are pending, unless the new one is
-// to replace one of them.
-func (s *State) checkPending(again bool) error {
-	if again || len(s.arm.Failing)+len(s.tidb.FailingAcceptances) < maxPending {
-		return nil
+// schedule adds a failure for a target. It returns an error if maxPending failures are pending.
+func (s *State) schedule(all *kernel.Failures, target string, f kernel.Failure) (kernel.Failure, error) {
+	if !s.kernel.Has(kernel.FailuresQueue) {
+		delete(*all, target)
 	}
-	return backdoor.Conflict(fmt.Sprintf("the limit of %d pending failures is reached", maxPending), "remove some with RemoveFault, or all with ClearFaults")
+	if s.arm.Failing.Len()+s.tidb.FailingAcceptances.Len() >= maxPending {
+		return f, backdoor.Conflict(fmt.Sprintf("the limit of %d pending failures is reached", maxPending), "remove some with RemoveFault, or all with ClearFaults")
+	}
+	return all.Add(target, f), nil
 }
 
 // removeFailure removes one pending failure.
 func (s *State) removeFailure(id string) error {
-	for _, f := range s.PendingFailures() {
-		if f.ID == id {
-			delete(s.arm.Failing, f.Target)
-			delete(s.tidb.FailingAcceptances, f.Target)
-			return nil
+	remove := func(all kernel.Failures, firstID func(target string) string) bool {
+		for target, queue := range all {
+			if i := slices.IndexFunc(queue, func(f kernel.Failure) bool { return numbered(firstID(target), f) == id }); i >= 0 {
+				all.Remove(target, i)
+				return true
+			}
 		}
+		return false
+	}
+	if remove(s.arm.Failing, operationFailureID) || remove(s.tidb.FailingAcceptances, acceptanceFailureID) {
+		return nil
 	}
 	return backdoor.Missing("pending failure", id, "list the IDs with PendingFailures")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +26,11 @@ type VirtualNetwork struct {
 	Name           string `json:"name,omitzero"`
 	Subnet         string `json:"subnet,omitzero"`
 	AddressPrefix  string `json:"addressPrefix,omitzero"`
+	SubnetPrefix   string `json:"subnetPrefix,omitzero"`
 }
+
+// clusterID matches the IDs that can be part of a URL and of a resource group name.
+var clusterID = regexp.MustCompile(`^[A-Za-z0-9][-_A-Za-z0-9]*$`)
 
 // addCluster adds an ACTIVE cluster with one node group.
 func (s *State) addCluster(now time.Time, c tidbcloud.Cluster) (tidbcloud.ClusterIDs, error) {
@@ -36,6 +41,14 @@ func (s *State) addCluster(now time.Time, c tidbcloud.Cluster) (tidbcloud.Cluste
 	c.ProjectID = cmp.Or(c.ProjectID, s.backDoor.customer.ProjectID)
 	if !s.tidb.HasProject(c.ProjectID) {
 		return tidbcloud.ClusterIDs{}, backdoor.Missing("project", c.ProjectID, "add it first with AddProject, or omit it to use the default project")
+	}
+	if c.ID = strings.TrimSpace(c.ID); c.ID != "" {
+		if len(c.ID) > 64 || !clusterID.MatchString(c.ID) {
+			return tidbcloud.ClusterIDs{}, backdoor.Invalid(fmt.Sprintf("cluster ID %q is not valid", c.ID), "use up to 64 letters, digits, hyphens and underscores, and begin with a letter or digit")
+		}
+		if _, err := s.tidb.ClusterNamed(c.ID); err == nil {
+			return tidbcloud.ClusterIDs{}, backdoor.Conflict("cluster "+c.ID+" already exists", "use another ID")
+		}
 	}
 	s.backDoor.clusters++
 	c.DisplayName = cmp.Or(c.DisplayName, fmt.Sprintf("cluster-%d", s.backDoor.clusters))
@@ -56,6 +69,15 @@ func (s *State) addVirtualNetwork(v VirtualNetwork) (subnetID string, err error)
 	if err != nil {
 		return "", backdoor.Invalid(fmt.Sprintf("address prefix %q is not in CIDR notation", v.AddressPrefix), "pass a prefix such as 10.0.0.0/24")
 	}
+	subnet := p
+	if v.SubnetPrefix != "" {
+		if subnet, err = parseSubnetPrefix(v.SubnetPrefix); err != nil {
+			return "", err
+		}
+		if !p.Contains(subnet.Addr()) || subnet.Bits() < p.Bits() {
+			return "", backdoor.Invalid(fmt.Sprintf("subnet prefix %s is outside the network's address prefix %s", subnet, p), "change one of the two prefixes")
+		}
+	}
 	if !arm.ValidGroupName(v.ResourceGroup) || !arm.ValidName(v.Name) || !arm.ValidName(v.Subnet) {
 		return "", backdoor.Invalid(fmt.Sprintf("one of the names %q, %q and %q is not a valid Azure resource name", v.ResourceGroup, v.Name, v.Subnet), "use letters, digits, periods, hyphens and underscores")
 	}
@@ -71,7 +93,9 @@ func (s *State) addVirtualNetwork(v VirtualNetwork) (subnetID string, err error)
 	if s.arm.Resources[kernel.Lower(id)] != nil {
 		return "", backdoor.Conflict("virtual network "+id+" already exists", "use another name")
 	}
-	return network.AddVirtualNetwork(s.arm, g, v.Name, location, v.Subnet, p), nil
+	subnetID = network.AddVirtualNetwork(s.arm, g, v.Name, location, v.Subnet, subnet)
+	s.arm.Resources[kernel.Lower(id)].(*network.VirtualNetwork).SetAddressSpace(p)
+	return subnetID, nil
 }
 
 // addResourceGroup adds a resource group to the customer's subscription, unless it

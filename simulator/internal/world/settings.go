@@ -19,4 +19,6 @@ type Settings struct {
 	ThrottleAzure bool
 	// ReadLag is the lag of reads until SetReadLag. The default is none.
 	ReadLag ReadLag
+	// Account replaces generated values of the customer.
+	Account AccountOverrides
 }

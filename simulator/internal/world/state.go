@@ -27,9 +27,11 @@ type State struct {
 	arm    *arm.State
 	tidb   *tidbcloud.State
 
-	provider *arm.Subscription // TiDB Cloud's own Azure subscription
-	backDoor backDoor
-	began    rand.PCG // the generator of IDs before the latest request or command
+	provider  *arm.Subscription // TiDB Cloud's own Azure subscription
+	backDoor  backDoor
+	due       int              // number of changes by the events that the last Step ran
+	overrides AccountOverrides // the values that differ from the generated ones
+	began     rand.PCG         // the generator of IDs before the latest request or command
 }
 
 // providers returns the simulated resource providers.
@@ -48,7 +50,7 @@ func New(settings Settings) *State {
 	k := kernel.New(settings.Seed, settings.Durations, routes)
 	k.Speed = settings.Speed
 	entra := entra.New(k)
-	s := &State{kernel: k, entra: entra, arm: arm.New(k, entra, providers(), settings.ThrottleAzure), backDoor: backDoor{readLag: settings.ReadLag}}
+	s := &State{kernel: k, entra: entra, arm: arm.New(k, entra, providers(), settings.ThrottleAzure), backDoor: backDoor{readLag: settings.ReadLag}, overrides: settings.Account}
 	s.tidb = tidbcloud.New(k, azureAccess{s}, settings.RateLimit)
 	s.provider = s.arm.Subscribe(s.kernel.IDs.GUID(), "TiDB Cloud")
 	return s
@@ -58,7 +60,8 @@ func New(settings Settings) *State {
 // events that were due and those by the request; both are valid until the next call.
 func (s *State) Step(now time.Time, r *kernel.Request) (reply kernel.Reply, due, done []kernel.Change) {
 	s.kernel.Changes = s.kernel.Changes[:0]
-	s.kernel.Settle(now)
+	s.runEvents(now)
+	s.due = len(s.kernel.Changes)
 	if r.Method != "GET" {
 		s.kernel.Revision++
 	}
@@ -80,7 +83,8 @@ func (s *State) Under(r kernel.Rule, f func()) { s.kernel.Under(r, f) }
 // Settle advances the world to now for a command of the back door.
 func (s *State) Settle(now time.Time) {
 	s.kernel.Changes = s.kernel.Changes[:0]
-	s.kernel.Settle(now)
+	s.runEvents(now)
+	s.due = 0
 	s.kernel.Revision++
 }
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/armtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
 // TestLifecycle: deployments are looked for, cancelled and deleted.
@@ -129,9 +129,8 @@ func TestOperations(t *testing.T) {
 func TestFailedResource(t *testing.T) {
 	t.Parallel()
 	w := world()
-	w.State.Failing = map[string]arm.Failure{}
 	for key := range w.State.Groups {
-		w.State.Failing[key+"/providers/microsoft.network/routetables/rt"] = arm.Failure{Code: "InternalServerError", Message: "no room"}
+		w.State.Failing.Add(key+"/providers/microsoft.network/routetables/rt", kernel.Failure{Code: "InternalServerError", Message: "no room"})
 	}
 	w.Run(t, []armtest.Step{
 		{Do: "PUT " + deployment, Body: asked(``, table("rt", ``), ``), Status: 201},

@@ -1,0 +1,88 @@
+package endpointtest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// An endpoint that is already Active needs neither a synctest bubble nor a faster clock.
+func ExampleClouds_AddEndpoint() {
+	clouds, err := endpointtest.New(nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	spec, err := clouds.AddEndpoint("orders", simulator.EndpointStateActive)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	ep, err := clouds.Client.Connect(context.Background(), spec, nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	fmt.Println(ep.Snapshot().Connection.Status, ep.Snapshot().PrivateIPAddress)
+	// Output: Active 10.0.0.4
+}
+
+func TestConnectFromEachState(t *testing.T) {
+	t.Parallel()
+	for _, state := range simulator.PossibleEndpointStates() {
+		t.Run(string(state), func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: state})
+				if n := len(clouds.Simulator.Snapshot().PrivateEndpoints); n != 1 {
+					t.Fatalf("got %d private endpoints, want 1", n)
+				}
+				var want error
+				switch state {
+				case simulator.EndpointStateFailed, simulator.EndpointStateRejected, simulator.EndpointStateDisconnected, simulator.EndpointStateDeleting:
+					want = endpoint.ErrUnusable
+				}
+				if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, want) {
+					t.Errorf("got %v, want %v", err, want)
+				}
+				clouds.Spec.MaxReplacements = 1
+				if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
+					t.Errorf("with a replacement: %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestChosenIDsWithoutABubble(t *testing.T) {
+	t.Parallel()
+	const subscription = "AAAAAAAA-2222-3333-4444-555555555555"
+	clouds := endpointtest.ForTest(t, &endpointtest.Options{
+		Simulator: simulator.Options{
+			Clock: simulator.Manual(), Durations: simulator.NoDurations(),
+			SubscriptionID: subscription, APIKey: simulator.APIKey{Public: "public", Private: "private"},
+		},
+		Cluster: simulator.Cluster{ID: "1234"},
+	})
+	if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
+		t.Fatal(err)
+	}
+	if spec := clouds.Spec; !strings.EqualFold(spec.SubnetID.SubscriptionID, subscription) || spec.NodeGroup.Cluster != "1234" {
+		t.Errorf("got the spec %+v", spec)
+	}
+
+	again := endpointtest.ForTest(t, &endpointtest.Options{World: clouds.Simulator, Cluster: simulator.Cluster{ID: "5678"}})
+	if got := again.Spec.NodeGroup.Cluster; got != "5678" {
+		t.Errorf("got cluster %s in an existing simulator, want 5678", got)
+	}
+	if _, err := endpointtest.New(&endpointtest.Options{Simulator: simulator.Options{SubscriptionID: "mine"}}); err == nil {
+		t.Error("a subscription ID that is not a GUID was accepted")
+	}
+}

@@ -1,0 +1,172 @@
+// Package scenario reads scenario files, which describe the initial state of a simulator in YAML
+// or JSON. It is separate from package simulator so that the library does not depend on a YAML
+// parser. The format is documented in docs/scenarios.md.
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// maxFileSize limits a scenario file, in bytes.
+const maxFileSize = 1 << 20
+
+// Scenario is a parsed scenario file. It is safe for concurrent use.
+type Scenario struct {
+	name string // of the file, for errors
+	file file
+}
+
+type file struct {
+	position
+	SubscriptionID string     `key:"subscriptionId"`
+	APIKey         apiKey     `key:"apiKey"`
+	TiDBCloud      behavior   `key:"tidbCloud"`
+	Clusters       []cluster  `key:"clusters"`
+	Networks       []network  `key:"networks"`
+	Endpoints      []endpoint `key:"endpoints"`
+	Faults         []fault    `key:"faults"`
+}
+
+type apiKey struct {
+	position
+	Public  string           `key:"public"`
+	Private simulator.Secret `key:"private"`
+}
+
+type behavior struct {
+	position
+	ErrorFormat        simulator.ErrorFormat `key:"errorFormat"`
+	NotFoundStatus     int                   `key:"notFoundStatus"`
+	DefaultProjectOnly bool                  `key:"defaultProjectOnly"`
+}
+
+type cluster struct {
+	position
+	Name            string       `key:"name"`
+	ID              string       `key:"id"`
+	Region          string       `key:"region"`
+	Project         string       `key:"project"`
+	Service         serviceState `key:"service"`
+	FailAcceptances []string     `key:"failAcceptances"`
+}
+
+type serviceState string
+
+const (
+	serviceActive   serviceState = "Active"
+	serviceCreating serviceState = "Creating"
+	serviceFailed   serviceState = "Failed"
+)
+
+type network struct {
+	position
+	Name          string       `key:"name"`
+	ResourceGroup string       `key:"resourceGroup"`
+	Location      string       `key:"location"`
+	AddressPrefix netip.Prefix `key:"addressPrefix"`
+	Subnets       []subnet     `key:"subnets"`
+}
+
+type subnet struct {
+	position
+	Name          string       `key:"name"`
+	AddressPrefix netip.Prefix `key:"addressPrefix"`
+}
+
+type endpoint struct {
+	position
+	Name             string                  `key:"name"`
+	State            simulator.EndpointState `key:"state"`
+	Cluster          string                  `key:"cluster"`
+	Network          string                  `key:"network"`
+	Subnet           string                  `key:"subnet"`
+	PrivateIPAddress netip.Addr              `key:"privateIpAddress"`
+	Message          string                  `key:"message"`
+	Tags             map[string]string       `key:"tags"`
+}
+
+type fault struct {
+	position
+	Kind       simulator.FaultKind `key:"kind"`
+	Cloud      string              `key:"cloud"`
+	Method     string              `key:"method"`
+	Path       string              `key:"path"`
+	Skip       int                 `key:"skip"`
+	Times      int                 `key:"times"`
+	For        time.Duration       `key:"for"`
+	Status     int                 `key:"status"`
+	Code       string              `key:"code"`
+	Body       string              `key:"body"`
+	RetryAfter time.Duration       `key:"retryAfter"`
+	Later      bool                `key:"later"`
+	Delay      time.Duration       `key:"delay"`
+}
+
+// Read reads and checks a scenario file. It never writes or locks the file. The error names the
+// file, and the line if the content is invalid.
+func Read(path string) (*Scenario, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	data, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
+	if err != nil {
+		return nil, err
+	}
+	return parse(path, data)
+}
+
+// parse decodes a file and fills in the defaults that other entries refer to.
+func parse(name string, data []byte) (*Scenario, error) {
+	s := &Scenario{name: name}
+	if len(data) > maxFileSize {
+		return nil, fmt.Errorf("%s: the file is larger than the limit of 1 MiB", name)
+	}
+	f := &s.file
+	if err := decode(data, f); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if len(f.Clusters) == 0 {
+		f.Clusters = []cluster{{position: f.position}}
+	}
+	for i := range f.Clusters {
+		c := &f.Clusters[i]
+		c.Name, c.Region = cmp.Or(c.Name, fmt.Sprintf("cluster-%d", i+1)), strings.ToLower(cmp.Or(c.Region, "eastus2"))
+		if !strings.Contains(c.Region, "-") { // Azure's name, such as eastus2 or East US 2
+			c.Region = "azure-" + strings.ReplaceAll(c.Region, " ", "")
+		}
+	}
+	if len(f.Networks) == 0 {
+		f.Networks = []network{{position: f.position}}
+	}
+	location := "eastus2"
+	if i := slices.IndexFunc(f.Clusters, func(c cluster) bool { return strings.HasPrefix(c.Region, "azure-") }); i >= 0 {
+		location = f.Clusters[i].Region
+	}
+	for i := range f.Networks {
+		n := &f.Networks[i]
+		n.Name, n.ResourceGroup = cmp.Or(n.Name, "vnet"), cmp.Or(n.ResourceGroup, "network")
+		n.Location = strings.TrimPrefix(cmp.Or(n.Location, location), "azure-")
+		if len(n.Subnets) == 0 {
+			n.Subnets = []subnet{{position: n.position}}
+		}
+		n.Subnets[0].Name = cmp.Or(n.Subnets[0].Name, "default")
+	}
+	return s, nil
+}
+
+// SubnetID returns the resource ID of the scenario's first subnet in a subscription.
+func (s *Scenario) SubnetID(subscriptionID string) string {
+	n := s.file.Networks[0]
+	return "/subscriptions/" + subscriptionID + "/resourceGroups/" + n.ResourceGroup + "/providers/Microsoft.Network/virtualNetworks/" + n.Name + "/subnets/" + n.Subnets[0].Name
+}

@@ -1,0 +1,168 @@
+package scenario
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// summary builds a scenario and describes the result, one line for each part.
+func summary(data []byte) ([]string, error) {
+	s, err := parse("s.yaml", data)
+	if err != nil {
+		return nil, err
+	}
+	sim, err := s.Build(simulator.Options{Clock: simulator.Manual()})
+	if err != nil {
+		return nil, err
+	}
+	account, snapshot := sim.Account(), sim.Snapshot()
+	lines := []string{fmt.Sprint("account ", account.SubscriptionID, " ", account.APIKey.Public)}
+	add := func(fields ...any) { lines = append(lines, strings.TrimSpace(fmt.Sprintln(fields...))) }
+	for _, c := range snapshot.Clusters {
+		add("cluster", c.DisplayName, c.ID, c.RegionID, c.ProjectID == account.ProjectID, c.NodeGroups[0].ServiceState)
+	}
+	if first := s.SubnetID(account.SubscriptionID); !slices.Contains(snapshot.SubnetIDs, first) {
+		add("missing", first)
+	}
+	for _, c := range snapshot.Connections {
+		add("endpoint", path.Base(c.EndpointID), c.PrivateIPAddress, c.State, c.Message)
+	}
+	for _, f := range sim.Faults() {
+		add("fault", f.Fault, f.RetryAfter)
+	}
+	for _, f := range sim.PendingFailures() {
+		add("failure", f.Target, f.Message)
+	}
+	return lines, nil
+}
+
+func sample(t testing.TB, name string) string {
+	t.Helper()
+	data, err := os.ReadFile("testdata/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func inUTF16(order binary.AppendByteOrder, text string) string {
+	var data []byte
+	for _, unit := range utf16.Encode([]rune(text)) {
+		data = order.AppendUint16(data, unit)
+	}
+	return string(data)
+}
+
+func TestEverySpellingGivesTheSameState(t *testing.T) {
+	t.Parallel()
+	want := []string{
+		"account 11111111-2222-3333-4444-555555555555 test-public",
+		"cluster orders 10379661944646413143 azure-eastus2 true ACTIVE",
+		"cluster analytics 007 azure-japaneast false FAILED",
+		"endpoint web 10.1.0.4 ACTIVE",
+		"endpoint batch 10.1.8.10 FAILED internal error",
+		"fault refuse PUT privateEndpoints/* with 429, 2 times 20s",
+		"failure 10379661944646413143 no quota",
+	}
+	for _, file := range []string{"full.yaml", "full.json"} {
+		text := sample(t, file)
+		windows := "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n")
+		for name, text := range map[string]string{
+			"plain": text, "BOM and CRLF": windows, "CR": strings.ReplaceAll(text, "\n", "\r"),
+			"UTF-16 LE": inUTF16(binary.LittleEndian, windows), "UTF-16 BE": inUTF16(binary.BigEndian, text),
+			"other case": strings.NewReplacer("clusters", "Clusters", "addressPrefix", "address_prefix", "Failed", "FAILED", "PUT", "put", "azure-japaneast", "Japan East").Replace(text),
+		} {
+			got, err := summary([]byte(text))
+			if diff := cmp.Diff(want, got); err != nil || diff != "" {
+				t.Errorf("%s, %s: %v (-want +got):\n%s", file, name, err, diff)
+			}
+		}
+	}
+}
+
+func TestDefaultsAndAnchors(t *testing.T) {
+	t.Parallel()
+	got, err := summary([]byte("---\nclusters: [{id: 1, region: japaneast}]\nnetworks:\nendpoints:\n- &base {name: a, state: pending}\n- <<: *base\n  name: b\n---\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"cluster cluster-1 1 azure-japaneast true ACTIVE", "endpoint a 10.0.0.4 PENDING", "endpoint b 10.0.0.5 PENDING"}
+	if diff := cmp.Diff(want, got[1:]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+var invalidFiles = map[string]string{
+	"# nothing\n":                        "the file is empty",
+	"- a":                                `line 1: the file must consist of "key: value" pairs`,
+	"clusters:\n- name: a\n  regoin: x":  `line 3: unknown field "regoin"; the fields here are name, id, region`,
+	"clusters:\n- name: a\n  Name: b":    "line 3: Name is already set on line 2",
+	"clusters:\n  name: a":               "line 2: clusters must be a list",
+	"clusters:\n- id: 1\n- id: 1":        "line 3: cluster 1 already exists",
+	"clusters:\n- name: [a]":             "line 2: name must be a single value",
+	"clusters: []\n---\nfaults: []":      "line 3: the file has a second YAML document",
+	"\nsubscriptionId: mine":             `line 2: subscription ID "mine" is not a GUID`,
+	"\napiKey: {private: hidden}":        "line 2: the API key is incomplete",
+	"tidbCloud:\n  notFoundStatus: 410":  "line 2: status 410 is not supported",
+	"endpoints:\n- name: a\n  state: up": `line 3: state is "up", but it must be one of Creating, Discovered`,
+	"endpoints:\n- state: Active":        "line 2: the endpoint has no name",
+	"endpoints:\n- name: a\n- name: A":   "line 3: private endpoint A already exists",
+	"endpoints:\n- name: a\n  subnet: b": `line 3: subnet "b" is not defined; use one of default`,
+	"faults:\n- status: 503\n  for: 30":  `line 3: for is "30", but it must be a duration with a unit`,
+	"faults:\n- status: 200":             "line 2: fault: status 200 must be between 400 and 599",
+	`{"Format":"privatelinksim/3"}`:      "line 1: this is a saved simulator state",
+
+	"clusters: [{name: a}, {name: a}]\nendpoints: [{name: e, cluster: a}]": `line 2: 2 clusters are named "a"`,
+	"networks:\n- subnets:\n  - name: a\n  - addressPrefix: 10.0.1.1/24":   "line 4: addressPrefix is \"10.0.1.1/24\", but it must be the start of the range, 10.0.1.0/24",
+	"networks:\n- subnets:\n  - name: a\n  - name: a":                      "line 4: virtual network vnet already has a subnet named a",
+	"networks:\n- location: westus\nendpoints:\n- name: a":                 "line 4: the subnet is in westus, but cluster cluster-1 is in eastus2",
+
+	"a: b: c": "line 1: invalid YAML",
+	"clusters:\n- name: a\n\tid: 1\n- name: b":         "line 3: invalid YAML: the line is indented with a tab",
+	"clusters:\n  - name: a\n  - name: b\n id: 1\n#\n": "line 4: invalid YAML",
+	"faults:\n- status: 503\n  path: *a\n- status: 1":  "line 3: invalid YAML",
+	"{\n\"clusters\": [\n{}\n{}\n]\n}":                 "line 4: invalid JSON",
+	"clusters:\n- name: caf\xe9":                       "line 2: the text is not UTF-8",
+	"clusters:\n- &a {<<: *a}":                         "line 2: the file has more than 50000 keys and values",
+}
+
+func TestErrorsNameTheLine(t *testing.T) {
+	t.Parallel()
+	for text, want := range invalidFiles {
+		if _, err := summary([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), "s.yaml: "+want) || strings.Contains(err.Error(), "hidden") {
+			t.Errorf("%q:\ngot  %v\nwant %s", text, err, want)
+		}
+	}
+	if _, err := parse("s.yaml", make([]byte, maxFileSize+1)); err == nil || !strings.Contains(err.Error(), "1 MiB") {
+		t.Errorf("got %v for a file above the limit", err)
+	}
+}
+
+// FuzzScenario checks that no file causes a panic, and that every error names the file.
+func FuzzScenario(f *testing.F) {
+	f.Add([]byte(sample(f, "full.yaml")))
+	f.Add([]byte(sample(f, "full.json")))
+	f.Add([]byte(inUTF16(binary.LittleEndian, "\ufeff{}")))
+	for text := range invalidFiles {
+		f.Add([]byte(text))
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		lines, err := summary(data)
+		if err != nil && !strings.HasPrefix(err.Error(), "s.yaml: ") {
+			t.Errorf("the error does not name the file: %v", err)
+		}
+		if err == nil && slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "missing ") }) {
+			t.Errorf("the first subnet does not exist: %q", lines)
+		}
+	})
+}
