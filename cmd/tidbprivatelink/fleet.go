@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -17,7 +15,9 @@ import (
 
 // fleetView is what became of a fleet, as programs get it.
 type fleetView struct {
-	Endpoints []memberView `json:"endpoints"`
+	Endpoints []memberView   `json:"endpoints"`
+	Deletions []deletionView `json:"deletions,omitzero"` // only with --prune or --delete
+	Warnings  []string       `json:"warnings,omitempty"`
 }
 
 type memberView struct {
@@ -25,10 +25,11 @@ type memberView struct {
 	failureView
 }
 
-// failureView is what went wrong with one of many; both are "" if nothing did.
+// failureView is what went wrong with one of many; all fields are "" if nothing did.
 type failureView struct {
-	Error  string `json:"error"`
-	Remedy string `json:"remedy"`
+	Error  string        `json:"error"`
+	Remedy string        `json:"remedy"`
+	Code   endpoint.Code `json:"code"`
 }
 
 func (w words) failure(err error) failureView {
@@ -42,15 +43,17 @@ func (w words) failure(err error) failureView {
 			remedies = append(remedies, p.remedy)
 		}
 	}
-	return failureView{strings.Join(texts, "; "), strings.Join(remedies, "; ")}
+	return failureView{strings.Join(texts, "; "), strings.Join(remedies, "; "), errorCode(err)}
 }
 
-// String returns both in a line.
+// String returns the error and the remedy in one line.
 func (f failureView) String() string { return strings.TrimSuffix(f.Error+"; "+f.Remedy, "; ") }
 
 // fleetPlanView is what would become of it.
 type fleetPlanView struct {
-	Plans []memberPlanView `json:"plans"`
+	Plans     []memberPlanView `json:"plans"`
+	Deletions []deletionView   `json:"deletions,omitzero"` // only with --prune or --delete
+	Warnings  []string         `json:"warnings,omitempty"`
 }
 
 type memberPlanView struct {
@@ -58,136 +61,135 @@ type memberPlanView struct {
 	failureView
 }
 
+// fleetOptions are the flags of the fleet command.
+type fleetOptions struct {
+	names
+	wish                       wish
+	file                       string
+	dryRun, yes                bool
+	prune, delete, allClusters bool
+	updateTags                 bool
+	concurrency, maxDeletions  int
+	changed                    func(flag string) bool
+}
+
 func (a *app) fleet() *cobra.Command {
-	var n names
-	var w wish
-	var file string
-	var dryRun bool
-	var concurrency int
-	var members *fleetFile
+	var o fleetOptions
+	var file *fleetFile
 	return a.command(verb{
-		use: "fleet", short: "Connect many endpoints listed in a YAML file", args: endpoints(0, 0),
-		long: `Create and connect all the private endpoints that are listed in a YAML file.
+		use: "fleet", short: "Connect, prune or delete the endpoints of a YAML file", args: endpoints(0, 0),
+		long: `Create and connect all the private endpoints that are listed in a YAML or JSON file.
 
 The command does the same as "connect" for each endpoint, and stays within the API rate limits of
 both clouds. If one endpoint fails, the others continue. Run the command again to retry the failed
-endpoints. Removing an endpoint from the file does not delete it. Use "disconnect" for that.
+endpoints. If the tags of an existing endpoint differ from the file, the command prints a warning.
+To apply them, pass --update-tags or set "updateTags: true" at the top of the file.
+
+If the file has a name, the endpoints that it creates are tagged with that name. --prune deletes the
+tagged endpoints that the file no longer lists, and --delete deletes all of them. Both show a plan
+and prompt for confirmation. Neither deletes an endpoint that the fleet did not create.
 
 A fleet file can list up to 50,000 endpoints and must not exceed 32 MiB. Only the "endpoint" field
-is required. The cluster, node group, subscription, resource group and subnet default to the flags,
-environment variables and profile. For example:
+is required. The cluster, node group, subscription, resource group and subnet come from the entry,
+then from "defaults", then from the flags, environment variables and profile. For example:
 
 ` + strings.TrimSuffix("  "+strings.ReplaceAll(fleetExample, "\n", "\n  "), "\n  "),
+		also: []string{"apply", "prune"},
 		examples: []string{
 			"# Connect the endpoints in fleet.yaml to the cluster named prod", `fleet -f fleet.yaml --cluster prod --resource-group network --subscription "$SUBSCRIPTION_ID"`,
 			"# Try it on the simulator, without an account", "fleet -f fleet.yaml --simulator",
-			"# Preview the changes on the simulator", "fleet -f fleet.yaml --simulator --dry-run",
+			"# Preview the changes on the simulator, including deletions", "fleet -f fleet.yaml --simulator --prune --dry-run",
 		},
-		flags: func(flags *pflag.FlagSet) {
-			n.flags(flags)
-			w.subnetFlag(flags)
-			flags.StringVarP(&file, "file", "f", "", "Path to the YAML fleet `file`, or - for stdin")
-			flags.BoolVar(&dryRun, "dry-run", false, "Show planned changes without applying them (exit code 3 if there are any)")
-			flags.IntVar(&concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud (default 16)")
-		},
-		cluster: &n,
+		flags:   o.register,
+		cluster: &o.names,
 		check: func() (err error) {
 			a.sampleNetworks = true
-			members, err = readFleet(file, a.in)
-			return err
+			if err := o.check(a.asks); err != nil {
+				return err
+			}
+			if file, err = readFleet(o.file, a.in); err != nil {
+				return err
+			}
+			if o.changed("update-tags") {
+				file.UpdateTags = o.updateTags
+			}
+			return o.checkFile(file)
 		},
 		named: func(d defaults, _ []string) error {
-			_, err := members.specs(d, n, w)
+			_, err := file.specs(d, o.names, o.wish)
 			return err
 		},
 		run: func(ctx context.Context, s *session, _ []string) (*document, error) {
-			if err := members.identify(ctx, s); err != nil {
-				return nil, err
-			}
-			specs, err := members.specs(s.defaults, n, w)
+			r, err := a.newFleetRun(ctx, s, file, o)
 			if err != nil {
 				return nil, err
 			}
-			if dryRun {
-				s.progress.named = true
-				return members.plan(ctx, s, specs, concurrency)
+			if o.dryRun {
+				return r.plan(ctx)
 			}
-			return members.connect(ctx, s, specs, concurrency)
+			if err := r.confirm(ctx); err != nil {
+				return nil, err
+			}
+			return r.apply(ctx)
 		},
 	})
 }
 
-// connect connects all endpoints and tells what became of each.
-func (f *fleetFile) connect(ctx context.Context, s *session, specs []endpoint.Spec, concurrency int) (*document, error) {
-	snapshots, errs := make([]endpoint.EndpointSnapshot, len(specs)), make([]error, len(specs))
-	s.progress.count(len(specs))
-	for result := range s.client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: concurrency}) {
-		if errs[result.Index] = f.located(result.Index, result.Err); result.Err == nil {
-			snapshots[result.Index] = result.Endpoint.Snapshot()
-		} else {
-			snapshots[result.Index].ID = result.Spec.EndpointID
-		}
-		if ctx.Err() == nil {
-			s.progress.counted(result.Spec.EndpointID.Name, s.words.failure(errs[result.Index]))
-		}
+func (o *fleetOptions) register(flags *pflag.FlagSet) {
+	o.changed = flags.Changed
+	o.flags(flags)
+	o.wish.subnetFlag(flags)
+	flags.StringVarP(&o.file, "file", "f", "", "Path to the YAML or JSON fleet `file`, or - for stdin")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Show planned changes without applying them (exit code 3 if there are any)")
+	flags.IntVar(&o.concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud (default 16)")
+	flags.BoolVar(&o.updateTags, "update-tags", false, "Apply the file's tags to existing endpoints, and keep their other tags")
+	flags.BoolVar(&o.prune, "prune", false, "Delete the endpoints that this fleet created and no longer lists")
+	flags.BoolVar(&o.delete, "delete", false, "Delete all endpoints that this fleet created, and connect nothing")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")
+	flags.IntVar(&o.maxDeletions, "max-deletions", 0, "Fail if more than this `number` of endpoints would be deleted (default with --prune: half of the fleet)")
+	flags.BoolVar(&o.allClusters, "all-clusters", false, "Also delete the fleet's endpoints at clusters that the file does not use")
+}
+
+func (o fleetOptions) deletes() bool { return o.prune || o.delete }
+
+// check rejects flags that cannot be used together. asks reports whether the user can be prompted.
+func (o fleetOptions) check(asks bool) error {
+	switch {
+	case o.prune && o.delete:
+		return errors.New("--prune and --delete cannot be used together")
+	case o.maxDeletions < 0 || o.concurrency < 0:
+		return errors.New("--max-deletions and --concurrency must not be negative")
+	case !o.deletes() && (o.allClusters || o.changed("max-deletions")):
+		return errors.New("--all-clusters and --max-deletions require --prune or --delete")
+	case o.deletes() && !o.dryRun && !o.yes && !asks:
+		return errors.New("cannot prompt for confirmation: not a terminal; pass --yes to delete endpoints, or --dry-run to preview the deletions")
 	}
-	s.progress.total()
-	view := fleetView{Endpoints: []memberView{}}
-	d, rows := &document{}, [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
-	for i, snapshot := range snapshots {
-		member := memberView{viewEndpoint(specs[i].NodeGroup, snapshot), s.words.failure(errs[i])}
-		status := stateOf(snapshot)
-		if errs[i] != nil {
-			status = "Not connected"
-		}
-		view.Endpoints, d.names = append(view.Endpoints, member), append(d.names, member.ID)
-		rows = append(rows, []string{snapshot.ID.Name, status, snapshot.PrivateIPAddress, hostAndPort(snapshot.Connection)})
+	return nil
+}
+
+// checkFile rejects a file that lacks what the flags need.
+func (o fleetOptions) checkFile(f *fleetFile) error {
+	switch {
+	case len(f.Endpoints) == 0 && o.prune:
+		return misused("--file %s: the file lists no endpoints, so nothing was pruned; to delete the whole fleet, use --delete", o.file)
+	case len(f.Endpoints) == 0 && !o.delete:
+		return usage("--file "+o.file, looksLike("the file lists no endpoints"))
+	case f.Name == "" && o.deletes():
+		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field, and use the disconnect command for endpoints that were created without it", o.file)
 	}
-	err := fleetError(ctx, errs)
-	if err != nil && ctx.Err() == nil && !s.progress.quiet {
-		err = &toldError{fmt.Sprintf("failed to connect %d of %d endpoints", s.progress.fleet.failed, len(specs)), err}
-	}
-	d.data, d.cluster = view, onlyCluster(specs)
-	return d.tabulate(rows), err
+	return nil
 }
 
 // onlyCluster returns the cluster that all endpoints lead to, or "".
 func onlyCluster(specs []endpoint.Spec) string {
+	if len(specs) == 0 {
+		return ""
+	}
 	id := specs[0].NodeGroup.Cluster
 	if slices.ContainsFunc(specs, func(s endpoint.Spec) bool { return s.NodeGroup.Cluster != id }) {
 		return ""
 	}
 	return id
-}
-
-// plan says what connect would do.
-func (f *fleetFile) plan(ctx context.Context, s *session, specs []endpoint.Spec, concurrency int) (*document, error) {
-	plans, errs := make([]endpoint.Plan, len(specs)), make([]error, len(specs))
-	for result := range s.client.PlanAll(ctx, specs, &endpoint.PlanAllOptions{Concurrency: concurrency}) {
-		plans[result.Index], errs[result.Index] = result.Plan, f.located(result.Index, result.Err)
-	}
-	view := fleetPlanView{Plans: []memberPlanView{}}
-	var text strings.Builder
-	screen := [][]string{{"ENDPOINT", "STATE", "ACTIONS"}}
-	pending := false
-	for i, plan := range plans {
-		plan.Endpoint.ID, plan.Service.NodeGroup.Cluster = specs[i].EndpointID, specs[i].NodeGroup.Cluster
-		if errs[i] == nil {
-			pending = pending || len(plan.Actions) > 0
-			text.WriteString(plan.String())
-			screen = append(screen, []string{plan.Endpoint.ID.Name, stateOf(plan.Endpoint), todo(plan.Actions)})
-		}
-		view.Plans = append(view.Plans, memberPlanView{viewPlan(plan), s.words.failure(errs[i])})
-	}
-	err := fleetError(ctx, errs)
-	if err == nil && pending {
-		err = errPending
-	}
-	d := &document{data: view, table: func(w io.Writer) { fmt.Fprint(w, text.String()) }, rows: screen, cells: screen[1:], cluster: onlyCluster(specs)}
-	for _, spec := range specs {
-		d.names = append(d.names, spec.EndpointID.String())
-	}
-	return d, err
 }
 
 // todo returns the actions that change something, in a line.
@@ -209,24 +211,3 @@ type toldError struct {
 
 func (e *toldError) Error() string { return e.text }
 func (e *toldError) Unwrap() error { return e.err }
-
-// fleetError returns the errors of all members. When the time is over, it is enough
-// to know how many there are.
-func fleetError(ctx context.Context, errs []error) error {
-	failed := 0
-	for _, err := range errs {
-		if err != nil {
-			failed++
-		}
-	}
-	if failed == 0 {
-		return nil
-	}
-	if ctx.Err() != nil {
-		return fmt.Errorf("%d of %d endpoints did not finish", failed, len(errs))
-	}
-	if failed < len(errs) {
-		return &partError{errors.Join(errs...)}
-	}
-	return errors.Join(errs...)
-}

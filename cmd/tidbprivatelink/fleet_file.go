@@ -1,25 +1,27 @@
 package main
 
 import (
-	"bytes"
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
 )
 
 // fleetExample is a file for fleet, as the help shows it.
-const fleetExample = `endpoints:
+const fleetExample = `name: shop
+defaults:
+  tags: {owner: platform}
+endpoints:
   - endpoint: orders
     subnet: orders-vnet/default
   - endpoint: billing
@@ -39,31 +41,35 @@ func fleetFields() [][2]string {
 		{"ip", "Static private IPv4 address (default: assigned by Azure)"},
 		{"nic", "Name of the network interface (default: chosen by Azure)"},
 		{"message", "Connection request message for TiDB Cloud, up to 140 characters"},
-		{"tags", "Map of Azure tags to set on a new endpoint"},
+		{"tags", "Map of Azure tags, which are added to the default tags"},
 		{"maxReplacements", "Maximum number of times to delete and re-create an unrecoverable endpoint (default 0)"},
 	}
 }
 
-// fleetFile is what fleet reads.
+// fleetFile is what fleet reads and export writes.
 type fleetFile struct {
-	Endpoints []fleetMember
-	lines     []int // on which they begin
+	Name       string        `json:"name,omitempty"`
+	UpdateTags bool          `json:"updateTags,omitempty"`
+	Defaults   fleetMember   `json:"defaults,omitzero"`
+	Endpoints  []fleetMember `json:"endpoints"`
+
+	lines        []int // on which the endpoints begin
+	defaultsLine int
 }
 
-// fleetMember is an endpoint of a fleet. What it leaves out is what the command line
-// says.
+// fleetMember is an entry of a fleet file, or the defaults for all entries.
 type fleetMember struct {
-	Endpoint        string
-	Cluster         string
-	NodeGroup       string
-	Subscription    string
-	ResourceGroup   string
-	Subnet          string
-	IP              string
-	Message         string
-	NIC             string
-	Tags            map[string]string
-	MaxReplacements int
+	Endpoint        string            `json:"endpoint,omitempty"`
+	Cluster         string            `json:"cluster,omitempty"`
+	NodeGroup       string            `json:"nodeGroup,omitempty"`
+	Subscription    string            `json:"subscription,omitempty"`
+	ResourceGroup   string            `json:"resourceGroup,omitempty"`
+	Subnet          string            `json:"subnet,omitempty"`
+	IP              string            `json:"ip,omitempty"`
+	Message         string            `json:"message,omitempty"`
+	NIC             string            `json:"nic,omitempty"`
+	Tags            map[string]string `json:"tags,omitempty"`
+	MaxReplacements int               `json:"maxReplacements,omitempty"`
 }
 
 // maxFleetFile and maxFleet bound what is read: ten thousand endpoints take about 4 MB of the
@@ -73,7 +79,7 @@ const (
 	maxFleet     = 50_000
 )
 
-// readFleet reads a fleet from a file, or from in if its name is "-".
+// readFleet reads a fleet from a file, or from in if its name is "-". The fleet may have no endpoints.
 func readFleet(name string, in io.Reader) (*fleetFile, error) {
 	if name == "" {
 		return nil, misused("no fleet file specified; use --file FILE, or --file - to read from stdin")
@@ -86,71 +92,43 @@ func readFleet(name string, in io.Reader) (*fleetFile, error) {
 		defer file.Close()
 		in = file
 	}
-	text, err := io.ReadAll(io.LimitReader(in, maxFleetFile+1))
-	if err == nil && len(text) > maxFleetFile {
-		err = fmt.Errorf("the file is larger than %d MiB; split it into smaller files", maxFleetFile>>20)
-	}
-	var fleet *fleetFile
-	if err == nil {
-		fleet, err = parseFleet(bytes.NewReader(text))
-	}
-	if err == nil && len(fleet.Endpoints) > maxFleet {
-		err = fmt.Errorf("the file lists %d endpoints, but the maximum is %d; split it into smaller files", len(fleet.Endpoints), maxFleet)
-	}
-	if err != nil {
-		return nil, misused("--file %s: %w", name, err)
-	}
-	return fleet, nil
+	fleet, err := parseFleet(in)
+	return fleet, usage("--file "+name, err)
 }
 
-// parseFleet reads one document and nothing else. Members that it does not know are
-// refused: a misspelt one would go unnoticed. All that is wrong is told at once.
+// parseFleet reads one YAML or JSON document. It rejects unknown fields, because a misspelled one
+// would go unnoticed, and reports the mistakes of all entries at once.
 func parseFleet(in io.Reader) (*fleetFile, error) {
-	decoder := yaml.NewDecoder(in)
-	var document yaml.Node
-	if err := decoder.Decode(&document); err != nil && !errors.Is(err, io.EOF) {
-		return nil, looksLike("%w", err)
+	text, err := io.ReadAll(io.LimitReader(in, maxFleetFile+1))
+	if err != nil {
+		return nil, err
 	}
-	if err := decoder.Decode(&yaml.Node{}); !errors.Is(err, io.EOF) {
-		return nil, errors.New("the file must contain only one YAML document")
+	if len(text) > maxFleetFile {
+		return nil, fmt.Errorf("the file is larger than %d MiB; split it into smaller files", maxFleetFile>>20)
 	}
-	if len(document.Content) > 0 && document.Content[0].Kind != yaml.MappingNode {
-		return nil, looksLike("line %d: expected a top-level \"endpoints\" field", document.Line)
+	if text, err = textfile.Decode(text); err != nil {
+		return nil, err
 	}
-	var top map[string]yaml.Node
-	if err := document.Decode(&top); len(document.Content) > 0 && err != nil {
-		return nil, looksLike("%w", err)
+	root, err := parseDocument(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case root == nil:
+		return &fleetFile{}, nil
+	case root.Kind != yaml.MappingNode:
+		return nil, looksLike("line %d: expected a top-level \"endpoints\" field", root.Line)
 	}
-	for key, value := range top {
-		if key != "endpoints" {
-			return nil, looksLike("line %d: unknown field %q", value.Line, key)
+	p := fleetParser{fleet: &fleetFile{}}
+	fields, err := p.fields(root, 0)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range fields {
+		if err := p.topLevel(f); err != nil {
+			return nil, err
 		}
 	}
-	list := resolved(top["endpoints"])
-	if len(list.Content) == 0 {
-		return nil, looksLike("the file lists no endpoints")
-	}
-	fleet := &fleetFile{}
-	var problems []error
-	for i, node := range list.Content {
-		if kind := resolved(*node).Kind; list.Kind != yaml.SequenceNode || kind != yaml.MappingNode {
-			return nil, looksLike("line %d: \"endpoints\" must be a list of mappings", node.Line)
-		}
-		member, wrong := parseMember(node)
-		fleet.Endpoints, fleet.lines = append(fleet.Endpoints, member), append(fleet.lines, node.Line)
-		for _, err := range wrong {
-			problems = append(problems, usage(where(i, fleet.lines, member.Endpoint), err))
-		}
-	}
-	return fleet, errors.Join(problems...)
-}
-
-// resolved returns the node that an alias stands for.
-func resolved(node yaml.Node) yaml.Node {
-	if node.Kind == yaml.AliasNode {
-		return *node.Alias
-	}
-	return node
+	return p.fleet, p.problems.usageError()
 }
 
 // looksLike returns an error about a file that is no fleet, with an example of one.
@@ -158,115 +136,121 @@ func looksLike(format string, args ...any) error {
 	return fmt.Errorf(format+"\nExample of a valid fleet file:\n%s", append(args, fleetExample)...)
 }
 
-// parseMember reads one endpoint.
-func parseMember(node *yaml.Node) (m fleetMember, problems []error) {
-	var given map[string]yaml.Node
-	if err := node.Decode(&given); err != nil {
-		return m, []error{err}
+// fleetParser fills in a fleetFile and collects the mistakes in its entries.
+type fleetParser struct {
+	mappingReader
+	fleet    *fleetFile
+	problems entryProblems
+}
+
+var fleetName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
+
+func (p *fleetParser) topLevel(f field) error {
+	switch f.key {
+	case "name":
+		err := p.decode(f, &p.fleet.Name)
+		if p.fleet.Name = failure.Pasted(p.fleet.Name); err == nil && !fleetName.MatchString(p.fleet.Name) {
+			err = fmt.Errorf("line %d: invalid name %s; use 1 to 63 letters, digits, '.', '-' or '_', and start with a letter or digit", f.line, shownValue(f.value))
+		}
+		return err
+	case "updateTags":
+		return p.decode(f, &p.fleet.UpdateTags)
+	case "defaults":
+		return p.defaults(f)
+	case "endpoints":
+		return p.endpoints(f)
 	}
-	members := map[string]any{
-		"endpoint": &m.Endpoint, "cluster": &m.Cluster, "nodeGroup": &m.NodeGroup, "subscription": &m.Subscription, "resourceGroup": &m.ResourceGroup,
-		"subnet": &m.Subnet, "ip": &m.IP, "message": &m.Message, "nic": &m.NIC, "tags": &m.Tags, "maxReplacements": &m.MaxReplacements,
+	if _, known := new(fleetMember).targets()[f.key]; known && !perEndpoint(f.key) {
+		return looksLike("line %d: %q must be inside \"defaults\" or an entry of \"endpoints\"", f.line, f.key)
 	}
-	for _, key := range slices.Sorted(maps.Keys(given)) {
-		value, into := given[key], members[key]
-		if into == nil {
-			problems = append(problems, fmt.Errorf("line %d: unknown field %q", value.Line, key))
-		} else if value.Decode(into) != nil {
-			problems = append(problems, fmt.Errorf("line %d: %s must be %s, but is %s", value.Line, key, wanted(into), shownValue(value)))
+	return looksLike("line %d: unknown field %q", f.line, f.key)
+}
+
+// perEndpoint reports whether a field cannot have a default. No two endpoints share a name, address or
+// network interface, and replacing an endpoint must be allowed for each one.
+func perEndpoint(key string) bool {
+	return key == "endpoint" || key == "ip" || key == "nic" || key == "maxReplacements"
+}
+
+func (p *fleetParser) defaults(f field) error {
+	if isNull(f.value) {
+		return nil
+	}
+	if f.value.Kind != yaml.MappingNode {
+		return looksLike("line %d: \"defaults\" must be a mapping", f.line)
+	}
+	fields, err := p.fields(f.value, 0)
+	if err != nil {
+		return err
+	}
+	p.fleet.defaultsLine = f.line
+	problems := p.member(fields, &p.fleet.Defaults)
+	targets := p.fleet.Defaults.targets()
+	for _, d := range fields {
+		text, isText := targets[d.key].(*string)
+		switch {
+		case perEndpoint(d.key):
+			problems = append(problems, fmt.Errorf("line %d: %q cannot have a default; set it in each entry", d.line, d.key))
+		case isText && *text == "" && d.key != "message" && d.value.Kind == yaml.ScalarNode:
+			// An unset template variable must not select the cluster of the environment or profile.
+			problems = append(problems, fmt.Errorf("line %d: %s is empty; set a value or remove the field", d.line, d.key))
 		}
 	}
-	return m, problems
+	p.problems.add(p.fleet.whereDefaults(), errors.Join(problems...))
+	return nil
 }
 
-// shownValue returns what stands in the file for people.
-func shownValue(value yaml.Node) string {
-	switch resolved(value).Kind {
-	case yaml.MappingNode:
-		return "a mapping"
-	case yaml.SequenceNode:
-		return "a list"
+func (p *fleetParser) endpoints(f field) error {
+	list := f.value
+	switch {
+	case isNull(list):
+		return nil
+	case list.Kind != yaml.SequenceNode:
+		return looksLike("line %d: \"endpoints\" must be a list of mappings", f.line)
+	case len(list.Content) > maxFleet:
+		return fmt.Errorf("the file lists %d endpoints, but the maximum is %d; split it into smaller files", len(list.Content), maxFleet)
 	}
-	return fmt.Sprintf("%q", value.Value)
-}
-
-// wanted says what a member has to be.
-func wanted(into any) string {
-	switch into.(type) {
-	case *int:
-		return "an integer"
-	case *map[string]string:
-		return "a mapping of strings such as {team: billing}"
-	}
-	return "a string"
-}
-
-// identify puts the IDs of clusters in the place of their names.
-func (f *fleetFile) identify(ctx context.Context, s *session) (err error) {
-	for i := range f.Endpoints {
-		if m := &f.Endpoints[i]; m.Cluster != "" {
-			if m.Cluster, err = s.clusterID(ctx, m.Cluster); err != nil {
-				return usage(where(i, f.lines, m.Endpoint), err)
-			}
+	for i, node := range list.Content {
+		if resolved(node).Kind != yaml.MappingNode {
+			return looksLike("line %d: \"endpoints\" must be a list of mappings", node.Line)
 		}
+		var member fleetMember
+		fields, err := p.fields(resolved(node), 0)
+		problems := append(p.member(fields, &member), err)
+		if p.exhausted() {
+			return errTooManyValues
+		}
+		p.fleet.Endpoints, p.fleet.lines = append(p.fleet.Endpoints, member), append(p.fleet.lines, node.Line)
+		p.problems.add(p.fleet.where(i), errors.Join(problems...))
 	}
 	return nil
 }
 
-// specs returns the specs of the fleet's members. All that is wrong is told at once.
-func (f *fleetFile) specs(d defaults, n names, w wish) (specs []endpoint.Spec, err error) {
-	first := map[string]int{}
-	for i, member := range f.Endpoints {
-		spec, wrong := member.spec(d, n, w)
-		if id := strings.ToLower(spec.EndpointID.String()); wrong == nil {
-			if j, again := first[id]; again {
-				wrong = misused("duplicate of entry %d", j+1)
-			} else {
-				first[id] = i
-			}
+// targets returns where the value of each field is stored.
+func (m *fleetMember) targets() map[string]any {
+	return map[string]any{
+		"endpoint": &m.Endpoint, "cluster": &m.Cluster, "nodeGroup": &m.NodeGroup, "subscription": &m.Subscription, "resourceGroup": &m.ResourceGroup,
+		"subnet": &m.Subnet, "ip": &m.IP, "message": &m.Message, "nic": &m.NIC, "tags": &m.Tags, "maxReplacements": &m.MaxReplacements,
+	}
+}
+
+// member decodes the fields of an entry, or of the defaults, into m.
+func (p *fleetParser) member(fields []field, m *fleetMember) (problems []error) {
+	targets := m.targets()
+	for _, f := range fields {
+		if into, known := targets[f.key]; !known {
+			problems = append(problems, fmt.Errorf("line %d: unknown field %q; the fields are %s", f.line, f.key, strings.Join(slices.Sorted(maps.Keys(targets)), ", ")))
+		} else if err := p.decode(f, into); err != nil {
+			problems = append(problems, err)
 		}
-		if wrong != nil {
-			err = errors.Join(err, usage(where(i, f.lines, member.Endpoint), wrong))
+	}
+	for _, pasted := range []*string{&m.Cluster, &m.NodeGroup, &m.Subscription, &m.ResourceGroup, &m.Subnet, &m.IP, &m.NIC} {
+		*pasted = failure.Pasted(*pasted)
+	}
+	for key := range m.Tags {
+		if prune.Reserved(key) {
+			problems = append(problems, fmt.Errorf("the tag %q is reserved for recording which fleet created an endpoint; remove it", key))
 		}
-		specs = append(specs, spec)
 	}
-	return specs, err
-}
-
-// located adds to the error of a member where it stands, if one of its values is to blame.
-func (f *fleetFile) located(i int, err error) error {
-	if !errors.Is(err, endpoint.ErrInvalidArgument) {
-		return err
-	}
-	var problems []error
-	for _, one := range leaves(err) {
-		problems = append(problems, fmt.Errorf("%s: %w", where(i, f.lines, f.Endpoints[i].Endpoint), one))
-	}
-	return errors.Join(problems...)
-}
-
-// where names a member of the file, with its line as far as that is known.
-func where(i int, lines []int, name string) string {
-	text := fmt.Sprintf("fleet file entry %d", i+1)
-	if name != "" {
-		text += fmt.Sprintf(" (%q)", name)
-	}
-	if i < len(lines) {
-		text += fmt.Sprintf(" at line %d", lines[i])
-	}
-	return text
-}
-
-func (m fleetMember) spec(d defaults, n names, w wish) (endpoint.Spec, error) {
-	if m.Endpoint == "" {
-		return endpoint.Spec{}, misused("the required field \"endpoint\" is missing")
-	}
-	if m.Cluster != "" {
-		n.cluster, n.nodeGroup = m.Cluster, "" // a node group belongs to one cluster
-	}
-	n.nodeGroup, n.subscription, n.resourceGroup = cmp.Or(m.NodeGroup, n.nodeGroup), cmp.Or(m.Subscription, n.subscription), cmp.Or(m.ResourceGroup, n.resourceGroup)
-	w.subnet = cmp.Or(failure.Pasted(m.Subnet), w.subnet)
-	w.ip, w.message, w.nic, w.tags = m.IP, m.Message, m.NIC, m.Tags
-	w.maxReplacements = m.MaxReplacements
-	return n.newSpec(d, w, m.Endpoint)
+	return problems
 }

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -12,25 +15,42 @@ import (
 
 func TestParseFleet(t *testing.T) {
 	t.Parallel()
-	two := &fleetFile{Endpoints: []fleetMember{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}}}
+	two := &fleetFile{Name: "shop", Defaults: fleetMember{Tags: map[string]string{"owner": "platform"}}, Endpoints: []fleetMember{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}}}
 	for name, test := range map[string]struct {
 		text string
 		want *fleetFile
 		err  string
 	}{
 		"example": {fleetExample, two, ""},
-		"JSON":    {`{"endpoints":[{"endpoint":"orders","subnet":"orders-vnet/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
+		"JSON":    {`{"name":"shop","defaults":{"tags":{"owner":"platform"}},"endpoints":[{"endpoint":"orders","subnet":"orders-vnet\/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
 		"IDs as numbers": {
 			"endpoints:\n- {endpoint: 007, cluster: 10770867138685000000123, nodeGroup: 1_000, maxReplacements: 2}\n",
 			&fleetFile{Endpoints: []fleetMember{{Endpoint: "007", Cluster: "10770867138685000000123", NodeGroup: "1_000", MaxReplacements: 2}}}, "",
 		},
-		"nothing":         {"", nil, "no endpoints"},
-		"no endpoints":    {"endpoints: []\n", nil, "no endpoints"},
-		"misspelt":        {"endpoints:\n- {endpoint: a, subnetID: b}\n", nil, "subnetID"},
-		"misspelt at top": {"endpoint:\n- {endpoint: a}\n", nil, "endpoint"},
-		"two documents":   {fleetExample + "---\n" + fleetExample, nil, "only one"},
-		"not YAML":        {"endpoints: [", nil, "line"},
-		"twice":           {"endpoints: []\nendpoints: []\n", nil, "already defined"},
+		"JSON escapes, nulls and tabs": {
+			"\ufeff{\r\n\t\"endpoints\": [{\"endpoint\"\n:\"null\", \"ip\": null, \"cluster\": 10770867138685000000123, \"tags\": {\"<<\": \"\\ud83d\\ude80\", \"on\": true}}]}",
+			&fleetFile{Endpoints: []fleetMember{{Endpoint: "null", Cluster: "10770867138685000000123", Tags: map[string]string{"<<": "🚀", "on": "true"}}}}, "",
+		},
+		"merges": {
+			"endpoints:\n- &a {endpoint: a, subnet: v/s}\n- {<<: [*a], endpoint: b}\n",
+			&fleetFile{Endpoints: []fleetMember{{Endpoint: "a", Subnet: "v/s"}, {Endpoint: "b", Subnet: "v/s"}}}, "",
+		},
+		"UTF-16":             {"\xff\xfen\x00a\x00m\x00e\x00:\x00 \x00a\x00", &fleetFile{Name: "a"}, ""},
+		"nothing":            {"", &fleetFile{}, ""},
+		"line in JSON":       {"{\"endpoints\": [\n{\"endpoint\": \"a\",\n\"size\": 1}]}", nil, `("a") at line 2: line 3: unknown field "size"`},
+		"merge cycle":        {"endpoints:\n- &a {<<: *a}\n", nil, "does not contain it"},
+		"empty name":         {"name:\n", nil, "invalid name"},
+		"empty default":      {"defaults:\n  cluster:\n", nil, "line 2: cluster is empty"},
+		"default address":    {"defaults: {ip: 10.0.0.9}\n", nil, "cannot have a default"},
+		"default at top":     {"cluster: prod\n", nil, `inside "defaults"`},
+		"reserved tag":       {"endpoints: [{endpoint: a, tags: {TiDBPrivateLink-Fleet: x}}]", nil, "reserved"},
+		"too many endpoints": {"endpoints: [" + strings.Repeat("{},", maxFleet+1) + "]", nil, "the maximum is 50000"},
+		"too many values":    {"endpoints: [" + strings.Repeat("{},", maxFleetValues) + "]", nil, "keys and values"},
+		"misspelt":           {"endpoints:\n- {endpoint: a, subnetID: b}\n", nil, "subnetID"},
+		"misspelt at top":    {"endpoint:\n- {endpoint: a}\n", nil, "endpoint"},
+		"two documents":      {fleetExample + "---\n" + fleetExample, nil, "only one"},
+		"not YAML":           {"endpoints: [", nil, "line"},
+		"twice":              {"endpoints: []\nendpoints: []\n", nil, "already defined"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -97,7 +117,7 @@ func TestFleetFailures(t *testing.T) {
 		t.Errorf("quiet: %d\n%s%s", r.code, r.out, r.log)
 	}
 	r = invoke(t, nil, file, "fleet", "-f", "-", "--simulator", "--dry-run")
-	if r.code != exitFailed || !strings.Contains(r.out, "1. "+endpoint.ActionCreateEndpoint.String()) {
+	if r.code != exitFailed || !strings.Contains(r.out, "1. "+endpoint.ActionCreateEndpoint.String()) || !strings.Contains(r.out, "/lost\n  error: ") {
 		t.Errorf("planning: %d\n%s%s", r.code, r.out, r.log)
 	}
 }
@@ -125,12 +145,63 @@ func TestFleetRefusals(t *testing.T) {
 	}
 }
 
+func TestFleetDefaults(t *testing.T) {
+	t.Parallel()
+	fleet := fleetFile{
+		Defaults:  fleetMember{Cluster: "1", Subscription: guidA, ResourceGroup: "g", Subnet: "v/s", Tags: map[string]string{"Team": "a", "env": "prod"}},
+		Endpoints: []fleetMember{{Endpoint: "a"}, {Endpoint: "b", Cluster: "3", ResourceGroup: "h", Tags: map[string]string{"team": "b"}}},
+	}
+	specs, err := fleet.specs(defaults{cluster: "9", resourceGroup: "profile"}, names{nodeGroup: "2"}, wish{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, spec := range specs {
+		got = append(got, fmt.Sprintf("%s/%s %s %v", spec.NodeGroup.Cluster, spec.NodeGroup.ID, spec.SubnetID.ResourceGroupName, spec.Tags))
+	}
+	if diff := cmp.Diff([]string{"1/2 g map[Team:a env:prod]", "3/ h map[Team:b env:prod]"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	if err := fleet.checkFlags(names{cluster: "1", resourceGroup: "G"}, wish{}); err != nil {
+		t.Errorf("flags that agree with the defaults: %v", err)
+	}
+	if err := fleet.checkFlags(names{cluster: "5"}, wish{}); exitOf(err) != exitUsage {
+		t.Errorf("another cluster: got %v, want a usage error", err)
+	}
+}
+
+func TestRepeatedFleetMistakeIsReportedOnce(t *testing.T) {
+	t.Parallel()
+	for _, entry := range []string{
+		"{name: e#}", "{endpoint: e#, maxReplacements: x#}", "{endpoint: e#, subnet: default#}", "{endpoint: e#, ip: 10.0.0.999#}",
+		"{endpoint: e#, cluster: missing}", "{endpoint: 'e #'}", "{endpoint: e#, tags: {a/b: c}}",
+	} {
+		file := "endpoints:\n"
+		for i := range 200 {
+			file += "- " + strings.ReplaceAll(entry, "#", fmt.Sprint(i)) + "\n"
+		}
+		r := invoke(t, nil, file, "fleet", "-f", "-", "--simulator", "--dry-run")
+		if r.code != exitUsage || r.out != "" || strings.Count(r.log, "Error:") != 1 || !strings.Contains(r.log, "at line 2 and 199 more: ") {
+			t.Errorf("%s: exit code %d\n%.500s%.1000s", entry, r.code, r.out, r.log)
+		}
+	}
+}
+
 func FuzzParseFleet(f *testing.F) {
 	f.Add(fleetExample)
-	f.Add("endpoints: &a\n- {endpoint: *a}\n")
+	f.Add("endpoints: &a\n- {endpoint: *a, <<: *a}\n")
+	f.Add(`{"endpoints": [{"endpoint": "a", "tags": {"b": "\ud83d"}}]}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if fleet, err := parseFleet(strings.NewReader(text)); err == nil && len(fleet.Endpoints) == 0 {
-			t.Error("a fleet without endpoints")
+		fleet, err := parseFleet(strings.NewReader(text))
+		if err != nil {
+			return
+		}
+		encoded, err := json.Marshal(fleet)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if again, err := parseFleet(bytes.NewReader(encoded)); err != nil || len(again.Endpoints) != len(fleet.Endpoints) {
+			t.Errorf("the fleet does not survive encoding as JSON: %v\n%s", err, encoded)
 		}
 	})
 }

@@ -3,13 +3,19 @@ package main
 import (
 	"fmt"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
 // tally counts a fleet's results. It is shown instead of the events of each endpoint.
-type tally struct{ total, active, failed int }
+type tally struct {
+	total, done, failed int
+	goal                string   // the state of an endpoint that is done
+	otherTags           []string // names of the endpoints whose tags differ from their spec
+}
 
 func (t tally) String() string {
-	text := fmt.Sprintf("%d/%d Active", t.active, t.total)
+	text := fmt.Sprintf("%d/%d %s", t.done, t.total, t.goal)
 	if t.failed > 0 {
 		text += fmt.Sprintf(", %d failed", t.failed)
 	}
@@ -20,26 +26,32 @@ func (t tally) String() string {
 const tallyTime = time.Minute
 
 // count starts showing the tally for a fleet of total endpoints.
-func (p *progress) count(total int) {
+func (p *progress) count(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total}
+	p.fleet = &tally{total: total, goal: goal}
 	if !p.quiet {
 		p.spin()
 	}
 }
 
-// counted records the result of one endpoint and prints a failure immediately.
-func (p *progress) counted(name string, failed failureView) {
+// counted records the result of one endpoint.
+func (p *progress) counted(succeeded bool) {
 	p.mu.Lock()
-	if failed == (failureView{}) {
-		p.fleet.active++
+	defer p.mu.Unlock()
+	if succeeded {
+		p.fleet.done++
 	} else {
 		p.fleet.failed++
 	}
-	p.mu.Unlock()
-	if failed != (failureView{}) {
-		p.say("fleet", name+": "+resourceIDs.ReplaceAllString(failed.String(), "$1"))
+}
+
+// countEvent records the endpoints whose tags differ and were not updated.
+func (p *progress) countEvent(e endpoint.Event) {
+	if e.Step == endpoint.StepTags && e.State == "different" {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.fleet.otherTags = append(p.fleet.otherTags, lastSegment(e.Resource))
 	}
 }
 

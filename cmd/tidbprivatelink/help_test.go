@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // TestRealExamples runs the examples that need an account against the simulator, with their
@@ -59,11 +57,7 @@ func TestFleetExampleCreatesNoDuplicates(t *testing.T) {
 func TestDocumentedFleetFieldsExist(t *testing.T) {
 	t.Parallel()
 	for _, field := range fleetFields() {
-		var document yaml.Node
-		if err := yaml.Unmarshal([]byte(field[0]+": null"), &document); err != nil {
-			t.Fatal(err)
-		}
-		if _, problems := parseMember(document.Content[0]); len(problems) > 0 {
+		if _, problems := parseFleet(strings.NewReader("endpoints: [{" + field[0] + ": null}]")); problems != nil {
 			t.Errorf("%s: %v", field[0], problems)
 		}
 	}

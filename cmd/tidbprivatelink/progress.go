@@ -46,6 +46,7 @@ func (p *progress) event(e endpoint.Event) {
 		p.mu.Unlock()
 	}
 	if p.fleet != nil {
+		p.countEvent(e)
 		return
 	}
 	if e.Step == endpoint.StepTags && e.Message != "" && !p.named {

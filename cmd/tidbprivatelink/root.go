@@ -63,7 +63,7 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 	_ = root.RegisterFlagCompletionFunc("profile", a.offerProfiles) // the flag exists
 	root.AddCommand(
 		a.service(), a.plan(), a.connect(), a.verify(), a.status(), a.inspect(),
-		a.connectionString(), a.disconnect(), a.audit(), a.fleet(), a.clusters(), a.config(), a.version(),
+		a.connectionString(), a.disconnect(), a.audit(), a.fleet(), a.export(), a.clusters(), a.config(), a.version(),
 	)
 	a.amendBuiltIn(root)
 	refuseUnknown(root)

@@ -32,6 +32,8 @@ type Target struct {
 	Spec endpoint.Spec
 	// Address is the IP address in TiDB Cloud, or "" if the endpoint is not registered.
 	Address string
+	// Tags are all of the endpoint's tags.
+	Tags map[string]string
 	// Err is the reason why the endpoint must not be deleted, or nil.
 	Err error
 }
@@ -125,7 +127,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		case listed[id] && !scope.DeleteListed:
 			plan.Kept++
 		default:
-			target := Target{Spec: specOf(e), Address: addresses[id]}
+			target := Target{Spec: specOf(e), Address: addresses[id], Tags: e.Tags}
 			if cluster := target.Spec.NodeGroup.Cluster; cluster == "" {
 				target.Err = errNoCluster
 			} else if !inScope(cluster) {

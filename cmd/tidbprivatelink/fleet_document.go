@@ -1,0 +1,214 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Limits on the structure of a fleet file. A parsed value takes about 200 bytes however short its
+// text is, so the file size alone does not bound the memory.
+const (
+	maxFleetValues = 3_000_000 // 60 keys and values for each of maxFleet endpoints
+	maxMappingKeys = 1000
+	maxMergeDepth  = 32
+)
+
+var errTooManyValues = fmt.Errorf("the file has more than %d keys and values, and a fleet can have at most %d endpoints; split it into smaller files", maxFleetValues, maxFleet)
+
+// parseDocument returns the root of a YAML or JSON document, or nil if the text has none.
+func parseDocument(text []byte) (*yaml.Node, error) {
+	if countValues(text) > maxFleetValues {
+		return nil, errTooManyValues
+	}
+	if json.Valid(text) { // the YAML parser rejects some JSON, such as \/ and surrogate pairs
+		r := jsonReader{decoder: json.NewDecoder(bytes.NewReader(text)), text: text, line: 1}
+		r.decoder.UseNumber()
+		return r.node()
+	}
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	var document yaml.Node
+	if err := decoder.Decode(&document); err != nil && !errors.Is(err, io.EOF) {
+		return nil, looksLike("%w", err)
+	}
+	if err := decoder.Decode(&yaml.Node{}); !errors.Is(err, io.EOF) {
+		return nil, errors.New("the file must contain only one YAML document")
+	}
+	if len(document.Content) == 0 {
+		return nil, nil
+	}
+	return document.Content[0], nil
+}
+
+// countValues estimates the number of nodes in a document without parsing it. It counts brackets,
+// list items and the pieces of text between punctuation, including those in strings and comments.
+func countValues(text []byte) (n int) {
+	inValue := false
+	for i, c := range text {
+		beforeSpace := i+1 == len(text) || text[i+1] <= ' ' || text[i+1] >= 0x80
+		switch {
+		case c == '[', c == '{', !inValue && beforeSpace && (c == '-' || c == '?' || c == ':'):
+			n, inValue = n+1, false
+		case c == ',', c == ']', c == '}', c == '\n', c == '\r', c == ':':
+			inValue = false
+		case !inValue && c > ' ':
+			n, inValue = n+1, true
+		}
+	}
+	return n
+}
+
+// jsonReader converts valid JSON to YAML nodes that know their line.
+type jsonReader struct {
+	decoder      *json.Decoder
+	text         []byte
+	offset, line int
+}
+
+func (r *jsonReader) node() (*yaml.Node, error) {
+	token, err := r.decoder.Token()
+	if err != nil {
+		return nil, err
+	}
+	end := int(r.decoder.InputOffset())
+	r.line += bytes.Count(r.text[r.offset:end], []byte("\n"))
+	r.offset = end
+	node := &yaml.Node{Kind: yaml.ScalarNode, Line: r.line}
+	switch token := token.(type) {
+	case nil:
+		node.Value = "null"
+	case string:
+		node.Tag, node.Value = "!!str", token
+	case json.Delim:
+		if node.Kind = yaml.MappingNode; token == '[' {
+			node.Kind = yaml.SequenceNode
+		}
+		for r.decoder.More() {
+			child, err := r.node()
+			if err != nil {
+				return nil, err
+			}
+			node.Content = append(node.Content, child)
+		}
+		_, err = r.decoder.Token()
+	default:
+		node.Value = fmt.Sprint(token)
+	}
+	return node, err
+}
+
+// resolved returns the node that an alias refers to, or the node itself.
+func resolved(node *yaml.Node) *yaml.Node {
+	if node.Kind == yaml.AliasNode {
+		return node.Alias
+	}
+	return node
+}
+
+func isNull(node *yaml.Node) bool { return node.Kind == yaml.ScalarNode && node.ShortTag() == "!!null" }
+
+// field is a key and its value in a mapping.
+type field struct {
+	key   string
+	line  int
+	value *yaml.Node
+}
+
+// mappingReader reads the mappings of one document. It counts the fields, because aliases can
+// multiply them.
+type mappingReader struct{ read int }
+
+func (r *mappingReader) exhausted() bool { return r.read > maxFleetValues }
+
+// fields returns the fields of a mapping, followed by those that it merges with "<<".
+func (r *mappingReader) fields(node *yaml.Node, depth int) (all []field, err error) {
+	switch r.read += 1 + len(node.Content)/2; {
+	case r.exhausted():
+		return nil, errTooManyValues
+	case node.Kind != yaml.MappingNode || depth > maxMergeDepth:
+		return nil, fmt.Errorf("line %d: << must refer to a mapping that does not contain it", node.Line)
+	case len(node.Content) > 2*maxMappingKeys:
+		return nil, fmt.Errorf("line %d: the mapping has more than %d keys", node.Line, maxMappingKeys)
+	}
+	var merged []*yaml.Node
+	lines := map[string]int{}
+	for i := 0; i+1 < len(node.Content); i += 2 {
+		key, value := resolved(node.Content[i]), resolved(node.Content[i+1])
+		switch first, repeated := lines[key.Value]; {
+		case key.Kind != yaml.ScalarNode:
+			return nil, fmt.Errorf("line %d: a key must be a string, but is %s", key.Line, shownValue(key))
+		case repeated:
+			return nil, fmt.Errorf("line %d: %q is already defined at line %d", key.Line, key.Value, first)
+		case key.ShortTag() != "!!merge":
+			all, lines[key.Value] = append(all, field{key.Value, key.Line, value}), key.Line
+		case value.Kind == yaml.SequenceNode:
+			merged = append(merged, value.Content...)
+		default:
+			merged = append(merged, value)
+		}
+	}
+	for _, source := range merged {
+		inherited, err := r.fields(resolved(source), depth+1)
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range inherited {
+			if _, overridden := lines[f.key]; !overridden {
+				all, lines[f.key] = append(all, f), f.line
+			}
+		}
+	}
+	return all, nil
+}
+
+// decode stores the value of a field in a *string, *int, *bool or *map[string]string.
+func (r *mappingReader) decode(f field, into any) error {
+	tags, isTags := into.(*map[string]string)
+	switch {
+	case isNull(f.value):
+		return nil
+	case !isTags && f.value.Kind == yaml.ScalarNode && f.value.Decode(into) == nil:
+		return nil
+	case !isTags || f.value.Kind != yaml.MappingNode:
+		return fmt.Errorf("line %d: %s must be %s, but is %s", f.line, f.key, wanted(into), shownValue(f.value))
+	}
+	fields, err := r.fields(f.value, 0)
+	*tags = make(map[string]string, len(fields))
+	for _, tag := range fields {
+		var value string
+		if err := r.decode(tag, &value); err != nil {
+			return err
+		}
+		(*tags)[tag.key] = value
+	}
+	return err
+}
+
+// shownValue describes a value for an error message.
+func shownValue(value *yaml.Node) string {
+	switch value.Kind {
+	case yaml.MappingNode:
+		return "a mapping"
+	case yaml.SequenceNode:
+		return "a list"
+	}
+	return fmt.Sprintf("%q", strings.TrimSpace(fmt.Sprintf("%.80s", value.Value)))
+}
+
+// wanted describes the type that a field must have.
+func wanted(into any) string {
+	switch into.(type) {
+	case *int:
+		return "an integer"
+	case *bool:
+		return "true or false"
+	case *map[string]string:
+		return "a mapping of strings such as {team: billing}"
+	}
+	return "a string"
+}

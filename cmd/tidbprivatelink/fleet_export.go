@@ -1,0 +1,224 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+func (a *app) export() *cobra.Command {
+	var n names
+	var all bool
+	return a.command(verb{
+		use: "export", short: "Write existing endpoints as a fleet file", args: endpoints(0, 0),
+		long: `Write the connected endpoints of a cluster to stdout as a file for the "fleet" command.
+
+Applying the file changes nothing. Endpoints that "fleet" would have to repair or accept are left
+out, with a warning. The file records each endpoint's current IP address, so that a re-created
+endpoint gets the same address.`,
+		examples: []string{
+			"# Export the endpoints of the cluster named prod", "export --cluster prod",
+			"# Try it on the simulator, without an account", "export --simulator",
+		},
+		flags: func(flags *pflag.FlagSet) {
+			pastedVar(flags, &n.cluster, "cluster", "ID or name of the TiDB Cloud `cluster` (default $"+envCluster+")")
+			pastedVar(flags, &n.nodeGroup, "node-group", "Export only the endpoints of the node group with this `ID`")
+			pastedVar(flags, &n.subscription, "subscription", "Export only the endpoints in the Azure subscription with this `ID`")
+			pastedVar(flags, &n.resourceGroup, "resource-group", "Export only the endpoints in the resource group with this `name`")
+			flags.BoolVarP(&all, "all-clusters", "A", false, "Export the endpoints of all clusters on Azure")
+		},
+		check: func() error {
+			if all && n.cluster != "" {
+				return errors.New("--all-clusters and --cluster cannot be used together")
+			}
+			return nil
+		},
+		cluster: &n,
+		named: func(d defaults, _ []string) error {
+			if all {
+				return nil
+			}
+			return n.groupNamed(d, nil)
+		},
+		run: func(ctx context.Context, s *session, _ []string) (*document, error) {
+			var listed []endpoint.Connection
+			var err error
+			if all {
+				listed, err = s.everywhere(ctx)
+			} else {
+				listed, err = s.clusterConnections(ctx, cmp.Or(n.cluster, s.defaults.cluster))
+			}
+			if err != nil {
+				return nil, err
+			}
+			return s.export(ctx, listed, n)
+		},
+	})
+}
+
+// clusterConnections returns what TiDB Cloud lists for all node groups of a cluster.
+func (s *session) clusterConnections(ctx context.Context, cluster string) (all []endpoint.Connection, err error) {
+	for pager := s.tidb.NewListNodeGroupsPager(cluster, nil); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, group := range page.TidbNodeGroups {
+			service, err := s.client.Service(ctx, endpoint.NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}, nil)
+			if err != nil {
+				return nil, err
+			}
+			listed, err := connections(ctx, service)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, listed...)
+		}
+	}
+	return all, nil
+}
+
+// export returns the fleet file of the listed endpoints that match the filter. An endpoint that cannot
+// be read is an error, because the file would be incomplete without anybody noticing.
+func (s *session) export(ctx context.Context, listed []endpoint.Connection, filter names) (*document, error) {
+	d := &document{whole: true}
+	specs, err := s.readSpecs(ctx, listed, filter, d)
+	s.progress.named = true
+	var connected []endpoint.Spec
+	for result := range s.client.PlanAll(ctx, specs, nil) {
+		switch spec := result.Spec; {
+		case errors.Is(result.Err, endpoint.ErrUnusable), errors.Is(result.Err, endpoint.ErrMismatch), result.Err == nil && len(result.Plan.Actions) > 0:
+			d.warnings = append(d.warnings, notExported(spec.EndpointID))
+		case result.Err != nil:
+			err = errors.Join(err, result.Err)
+		default:
+			spec.PrivateIPAddress = result.Plan.Endpoint.PrivateIPAddress
+			connected = append(connected, spec)
+		}
+	}
+	slices.Sort(d.warnings)
+	if len(connected) == 0 {
+		return nil, cmp.Or(err, errors.New("there are no connected endpoints to export; to list endpoints and their statuses, use the status command"))
+	}
+	slices.SortFunc(connected, func(a, b endpoint.Spec) int {
+		return strings.Compare(strings.ToLower(a.EndpointID.String()), strings.ToLower(b.EndpointID.String()))
+	})
+	file := fleetOf(connected)
+	var encoded bytes.Buffer
+	if err := json.NewEncoder(&encoded).Encode(file); err != nil {
+		return nil, err
+	}
+	text, invalid := yamlOf(encoded.Bytes())
+	if invalid != nil {
+		return nil, invalid
+	}
+	d.data, d.table = file, func(w io.Writer) { _, _ = io.WriteString(w, text) }
+	for _, spec := range connected {
+		d.names = append(d.names, spec.EndpointID.String())
+		d.cells = append(d.cells, []string{spec.EndpointID.String(), spec.NodeGroup.Cluster, spec.NodeGroup.ID, spec.SubnetID.String(), spec.PrivateIPAddress})
+	}
+	if err != nil {
+		err = &partError{err}
+	}
+	return d, err
+}
+
+func notExported(id privatelink.PrivateEndpointID) string {
+	return fmt.Sprintf("%s was not exported because it is not connected; to find out why, use the inspect command", id)
+}
+
+// generatedInterface matches the end of a network interface name that Azure chose (recorded).
+var generatedInterface = regexp.MustCompile(`\.nic\.[0-9a-f-]{36}$`)
+
+// readSpecs describes the listed endpoints as Azure shows them. It adds a warning to d for each
+// endpoint that Azure does not have.
+func (s *session) readSpecs(ctx context.Context, listed []endpoint.Connection, filter names, d *document) (specs []endpoint.Spec, unread error) {
+	matches := func(want, have string) bool { return want == "" || strings.EqualFold(want, have) }
+	// An endpoint can have an outdated registration at another node group. The active one comes first.
+	isActive := func(c endpoint.Connection) bool { return c.Status == endpoint.StatusActive }
+	active := slices.DeleteFunc(slices.Clone(listed), func(c endpoint.Connection) bool { return !isActive(c) })
+	seen := map[string]bool{}
+	for _, c := range slices.Concat(active, slices.DeleteFunc(listed, isActive)) {
+		id, err := privatelink.ParsePrivateEndpointID(c.EndpointID)
+		key := strings.ToLower(c.EndpointID)
+		if err != nil || seen[key] || !matches(filter.nodeGroup, c.NodeGroup.ID) || !matches(filter.subscription, id.SubscriptionID) || !matches(filter.resourceGroup, id.ResourceGroupName) {
+			continue
+		}
+		if seen[key] = true; !isActive(c) {
+			d.warnings = append(d.warnings, notExported(id))
+			continue
+		}
+		e, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+		switch {
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case errors.Is(err, privatelink.ErrNotFound):
+			d.warnings = append(d.warnings, notExported(id))
+		case err != nil:
+			unread = errors.Join(unread, err)
+		default:
+			specs = append(specs, exportedSpec(c.NodeGroup, e))
+		}
+	}
+	return specs, unread
+}
+
+func exportedSpec(group endpoint.NodeGroupID, e privatelink.PrivateEndpoint) endpoint.Spec {
+	spec := endpoint.Spec{NodeGroup: group, EndpointID: e.ID, SubnetID: e.SubnetID, Tags: maps.Clone(e.Tags)}
+	// Azure services keep their own data in tags that begin with "hidden-".
+	maps.DeleteFunc(spec.Tags, func(key, _ string) bool { return prune.Reserved(key) || strings.HasPrefix(key, "hidden-") })
+	if nic := lastSegment(e.NetworkInterfaceID); !generatedInterface.MatchString(nic) {
+		spec.CustomNetworkInterfaceName = nic
+	}
+	if len(e.Connections) > 0 {
+		spec.RequestMessage = e.Connections[0].RequestMessage
+	}
+	return spec
+}
+
+// fleetOf returns a fleet file for at least one spec. Locations that all specs share become defaults.
+func fleetOf(specs []endpoint.Spec) *fleetFile {
+	f := &fleetFile{}
+	for _, spec := range specs {
+		id, subnet := spec.EndpointID, spec.SubnetID
+		m := fleetMember{
+			Endpoint: id.Name, Cluster: spec.NodeGroup.Cluster, NodeGroup: spec.NodeGroup.ID, Subscription: id.SubscriptionID, ResourceGroup: id.ResourceGroupName,
+			Subnet: subnet.String(), IP: spec.PrivateIPAddress, Message: spec.RequestMessage, NIC: spec.CustomNetworkInterfaceName, Tags: spec.Tags,
+		}
+		if strings.EqualFold(subnet.SubscriptionID, id.SubscriptionID) && strings.EqualFold(subnet.ResourceGroupName, id.ResourceGroupName) {
+			m.Subnet = subnet.VirtualNetworkName + "/" + subnet.Name
+		}
+		f.Endpoints = append(f.Endpoints, m)
+	}
+	for _, field := range []func(*fleetMember) *string{
+		func(m *fleetMember) *string { return &m.Cluster },
+		func(m *fleetMember) *string { return &m.NodeGroup },
+		func(m *fleetMember) *string { return &m.Subscription },
+		func(m *fleetMember) *string { return &m.ResourceGroup },
+	} {
+		shared := *field(&f.Endpoints[0])
+		if slices.ContainsFunc(f.Endpoints, func(m fleetMember) bool { return *field(&m) != shared }) {
+			continue
+		}
+		*field(&f.Defaults) = shared
+		for i := range f.Endpoints {
+			*field(&f.Endpoints[i]) = ""
+		}
+	}
+	return f
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// location is the place of an entry, or of the defaults, in a fleet file.
+type location struct{ text, name string }
+
+// where returns the location of an entry.
+func (f *fleetFile) where(i int) location {
+	at := location{fmt.Sprintf("fleet file entry %d", i+1), f.Endpoints[i].Endpoint}
+	if at.name != "" {
+		at.text += fmt.Sprintf(" (%.300q)", at.name)
+	}
+	if i < len(f.lines) {
+		at.text += fmt.Sprintf(" at line %d", f.lines[i])
+	}
+	return at
+}
+
+func (f *fleetFile) whereDefaults() location {
+	return location{text: fmt.Sprintf("fleet file defaults at line %d", f.defaultsLine)}
+}
+
+// entryError is one problem of an entry. Later entries may have the same problem.
+type entryError struct {
+	at      location
+	err     error
+	repeats int
+}
+
+func (e *entryError) Unwrap() error { return e.err }
+
+func (e *entryError) Error() string {
+	if e.repeats > 0 {
+		return fmt.Sprintf("%s and %d more: %v", e.at.text, e.repeats, e.err)
+	}
+	return fmt.Sprintf("%s: %v", e.at.text, e.err)
+}
+
+// located adds the location to each problem in err. It returns nil if err is nil.
+func located(at location, err error) error {
+	if err == nil {
+		return nil
+	}
+	var all []error
+	for _, one := range leaves(err) {
+		all = append(all, &entryError{at: at, err: one})
+	}
+	return errors.Join(all...)
+}
+
+// entryProblems collects the problems of entries, and keeps only the first of each kind. A generated
+// file tends to repeat one mistake in every entry.
+type entryProblems struct {
+	first  []error
+	byKind map[string]*entryError
+}
+
+// add records the problems in err, which may be nil. It reports whether one of them is of a new kind.
+func (p *entryProblems) add(at location, err error) (isNew bool) {
+	if err == nil {
+		return false
+	}
+	if p.byKind == nil {
+		p.byKind = map[string]*entryError{}
+	}
+	for _, one := range leaves(err) {
+		kind := kindOf(one, at.name)
+		if earlier, ok := p.byKind[kind]; ok {
+			if earlier.at != at {
+				earlier.repeats++
+			}
+			continue
+		}
+		p.byKind[kind] = &entryError{at: at, err: one}
+		p.first, isNew = append(p.first, p.byKind[kind]), true
+	}
+	return isNew
+}
+
+// entryDetails matches what differs between two reports of one mistake: positions and rejected values.
+var entryDetails = regexp.MustCompile(`(line|entry|spec) \d+|but is ".*"$`)
+
+// kindOf returns the message of an error without the parts that are specific to one entry.
+func kindOf(err error, name string) string {
+	text := err.Error()
+	var cause *endpoint.Error
+	for next := err; malformed(err) && errors.As(next, &cause); next = cause.Err {
+		text = strings.ReplaceAll(text, cause.Resource, "") // the rejected value
+	}
+	if name != "" {
+		text = strings.NewReplacer(`"`+name+`"`, "", "/"+lastSegment(name), "").Replace(text)
+	}
+	return entryDetails.ReplaceAllString(text, "")
+}
+
+func (p *entryProblems) err() error { return errors.Join(p.first...) }
+
+// maxFileProblems is the number of different mistakes that are reported for one file.
+const maxFileProblems = 20
+
+// usageError returns the problems as the reason for rejecting the file, or nil if there are none.
+func (p *entryProblems) usageError() error {
+	if len(p.first) == 0 {
+		return nil
+	}
+	shown := p.first
+	if hidden := len(shown) - maxFileProblems; hidden > 0 {
+		shown = append(shown[:maxFileProblems:maxFileProblems], fmt.Errorf("the fleet file has %d more problems; fix those above and try again", hidden))
+	}
+	return &usageError{errors.Join(shown...)}
+}

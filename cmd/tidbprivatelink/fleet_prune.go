@@ -1,0 +1,183 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+)
+
+// deletionView is the JSON and YAML output for an endpoint that --prune or --delete selects.
+type deletionView struct {
+	ID               string `json:"id"`
+	Cluster          string `json:"cluster"`
+	SubnetID         string `json:"subnetId"`
+	PrivateIPAddress string `json:"privateIpAddress"`
+	Deleted          bool   `json:"deleted"` // always false with --dry-run
+	failureView
+}
+
+func (r *fleetRun) viewDeletion(t prune.Target, err error) deletionView {
+	return deletionView{
+		ID: t.Spec.EndpointID.String(), Cluster: t.Spec.NodeGroup.Cluster, SubnetID: t.Spec.SubnetID.String(), PrivateIPAddress: t.Address,
+		failureView: r.session.words.failure(err),
+	}
+}
+
+func whereTarget(t prune.Target) location {
+	return location{fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), t.Spec.EndpointID.Name}
+}
+
+// warnOfOtherFleets warns of listed endpoints that another fleet can prune at any time.
+func (r *fleetRun) warnOfOtherFleets() {
+	byFleet := map[string][]string{}
+	for _, m := range r.members {
+		if m.OtherFleet != "" {
+			byFleet[m.OtherFleet] = append(byFleet[m.OtherFleet], m.Spec.EndpointID.Name)
+		}
+	}
+	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
+		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q, which can still prune what it no longer lists", other),
+			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", prune.FleetTag, r.file.Name))
+	}
+}
+
+// planDeletions finds what --prune or --delete would delete, and warns of what it would leave.
+func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (err error) {
+	d := r.session.defaults
+	n, w := r.file.withDefaults(r.options.names, r.options.wish)
+	scope := prune.Scope{Listed: listed, DeleteListed: r.options.delete, AllClusters: r.options.allClusters, Cluster: n.cluster}
+	if len(listed) == 0 {
+		// Otherwise the entries show whether the cluster of the environment or profile is meant.
+		scope.Cluster = cmp.Or(scope.Cluster, d.cluster)
+	}
+	subnet, _ := n.subnetID(d, cmp.Or(w.subnet, d.subnet)) // it only helps to find the subscription
+	scope.ResourceGroup = prune.ResourceGroup{
+		SubscriptionID: cmp.Or(n.subscription, subnet.SubscriptionID, d.subscription),
+		Name:           cmp.Or(n.resourceGroup, subnet.ResourceGroupName, d.resourceGroup),
+	}
+	if len(listed) == 0 && scope.ResourceGroup.SubscriptionID == "" {
+		return misused("no subscription to search for the fleet's endpoints; use --subscription, or set subscription in the file's defaults")
+	}
+	if r.deletions, err = r.owner.Plan(ctx, scope); err != nil {
+		return err
+	}
+	for i, target := range r.deletions.Targets {
+		if errors.Is(target.Err, prune.ErrOtherCluster) {
+			r.deletions.Targets[i].Err = fmt.Errorf("%w (%s); pass --all-clusters to delete it, unless another fleet has the same name", target.Err, target.Spec.NodeGroup.Cluster)
+		}
+	}
+	var adopted []string
+	for _, id := range r.deletions.Adopted {
+		adopted = append(adopted, id.Name)
+	}
+	if len(adopted) > 0 {
+		r.warn(adopted, "listed in the file but not created by this fleet, so not deleted", "to delete such an endpoint, use the disconnect command")
+	}
+	for _, id := range r.deletions.Orphans {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; to confirm this and delete the registration, use the audit command", id))
+	}
+	for _, subscription := range r.deletions.Unsearched {
+		r.warnings = append(r.warnings, fmt.Sprintf("subscription %s cannot be listed with your Azure credential; endpoints of the fleet that you cannot read there are not deleted", subscription))
+	}
+	return nil
+}
+
+// checkLimit rejects a plan that deletes too many endpoints. A truncated file is often valid YAML, and
+// only its effect gives it away.
+func (r *fleetRun) checkLimit() error {
+	deletions, o := r.deletions.Deletions(), r.options
+	switch {
+	case o.changed("max-deletions") && deletions > o.maxDeletions:
+		return misused("the number of endpoints to delete is %d, but --max-deletions is %d; nothing was changed", deletions, o.maxDeletions)
+	case !o.changed("max-deletions") && o.prune && deletions > r.deletions.Kept:
+		return misused("pruning would delete %d of the %d endpoints that fleet %q owns, so nothing was changed; check that the file is complete, then pass --max-deletions %d",
+			deletions, deletions+r.deletions.Kept, r.file.Name, deletions)
+	}
+	return nil
+}
+
+func (r *fleetRun) nothingToDelete() string {
+	return fmt.Sprintf("No endpoints of fleet %q were found.\n", r.file.Name)
+}
+
+// confirm shows the plan of a run that deletes endpoints, and returns errPending if the user declines.
+func (r *fleetRun) confirm(ctx context.Context) error {
+	deletions, limit := r.deletions.Deletions(), r.checkLimit()
+	if deletions == 0 {
+		return nil
+	}
+	var text strings.Builder
+	var items []planItem
+	if !r.options.yes && limit == nil {
+		items = r.planMembers(ctx)
+	}
+	for _, item := range append(items, r.planTargets(ctx)...) {
+		if item.err != nil || len(item.plan.Actions) > 0 {
+			text.WriteString(item.text(r.session.words))
+		}
+	}
+	r.session.progress.stop()
+	if !r.options.yes || !r.app.quiet {
+		_, _ = io.WriteString(r.app.log, text.String()) // like progress, it must not stop the run
+	}
+	if r.options.yes || limit != nil {
+		return limit
+	}
+	answer, err := r.app.ask(ctx, fmt.Sprintf("Deleting an endpoint drops its database connections. Delete %d of the %d endpoints that fleet %q owns? [y/N] ",
+		deletions, deletions+r.deletions.Kept, r.file.Name))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
+		return nil
+	}
+	_, _ = io.WriteString(r.app.log, "Canceled. Nothing was changed.\n")
+	return errPending
+}
+
+// errNotPruned keeps an old endpoint working if the entry that replaces it has failed.
+var errNotPruned = errors.New("not deleted, because a listed endpoint could not be connected; fix that endpoint and run the command again")
+
+// delete deletes the targets, unless skip is set.
+func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblems) []deletionView {
+	if !r.options.deletes() {
+		return nil
+	}
+	views, targets := []deletionView{}, slices.Clone(r.deletions.Targets)
+	if len(targets) == 0 {
+		return views
+	}
+	for i := range targets {
+		if skip && targets[i].Err == nil {
+			targets[i].Err = errNotPruned
+		}
+	}
+	r.session.progress.count(len(targets), "deleted")
+	defer r.session.progress.total()
+	for i, err := range r.owner.Delete(ctx, targets, r.options.concurrency) {
+		view := r.viewDeletion(targets[i], err)
+		view.Deleted = err == nil
+		views = append(views, view)
+		var unfinished *endpoint.Error
+		if ctx.Err() == nil {
+			r.record(whereTarget(targets[i]), err, problems)
+		} else if errors.As(err, &unfinished) {
+			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
+			spec := targets[i].Spec
+			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}
+			if spec.NodeGroup.ID != "" {
+				line = append(line, "--node-group", spec.NodeGroup.ID)
+			}
+			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s was interrupted, so its registration may remain; to finish it, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
+		}
+	}
+	return views
+}

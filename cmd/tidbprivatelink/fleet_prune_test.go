@@ -1,0 +1,239 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// fleetTest runs commands against one simulator state. It must be used in a synctest bubble.
+type fleetTest struct {
+	*testing.T
+	state string
+}
+
+func testFleet(t *testing.T, test func(fleetTest)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { test(fleetTest{t, filepath.Join(t.TempDir(), "state.json")}) })
+}
+
+// shop returns a fleet file named "shop" that lists the endpoints.
+func shop(endpoints ...string) string {
+	return "name: shop\nendpoints:\n- endpoint: " + strings.Join(endpoints, "\n- endpoint: ") + "\n"
+}
+
+func (f fleetTest) run(code int, in, line string) result {
+	f.Helper()
+	r := call(f.Context(), nil, in, append(strings.Fields(line), "--simulator="+f.state)...)
+	if r.code != code {
+		f.Fatalf("%s: exit code %d, want %d\n%s%s", line, r.code, code, r.out, r.log)
+	}
+	return r
+}
+
+func (f fleetTest) fleet(code int, file, flags string) result {
+	f.Helper()
+	return f.run(code, file, "fleet -f - "+flags)
+}
+
+// simulator loads the state, lets change modify it, and saves it.
+func (f fleetTest) simulator(change func(*simulator.Simulator)) {
+	f.Helper()
+	saved, err := os.ReadFile(f.state)
+	if err != nil {
+		f.Fatal(err)
+	}
+	sim, err := simulator.Load(strings.NewReader(string(saved)), &simulator.Options{Record: true})
+	if err != nil {
+		f.Fatal(err)
+	}
+	change(sim)
+	var text strings.Builder
+	if err := sim.Save(&text); err != nil {
+		f.Fatal(err)
+	}
+	if err := os.WriteFile(f.state, []byte(text.String()), 0o600); err != nil {
+		f.Fatal(err)
+	}
+}
+
+// wantEndpoints checks which endpoints exist in either cloud, apart from the two of a new simulator.
+func (f fleetTest) wantEndpoints(want ...string) {
+	f.Helper()
+	var got []string
+	f.simulator(func(sim *simulator.Simulator) {
+		for _, e := range sim.Snapshot().PrivateEndpoints {
+			got = append(got, lastSegment(e.ID))
+		}
+		for _, c := range sim.Snapshot().Connections {
+			got = append(got, lastSegment(c.EndpointID))
+		}
+	})
+	want = append(want, connectedName, forgottenName)
+	slices.Sort(got)
+	slices.Sort(want)
+	if diff := cmp.Diff(want, slices.Compact(got)); diff != "" {
+		f.Fatalf("endpoints (-want +got):\n%s", diff)
+	}
+}
+
+func (f fleetTest) wantText(text string, parts ...string) {
+	f.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			f.Errorf("%q is missing from:\n%s", part, text)
+		}
+	}
+}
+
+func TestFleetPrunesOnlyWhatItCreated(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, "name: other\nendpoints: [{endpoint: theirs}]", "")
+		r := f.fleet(exitDone, shop("a", "b", "theirs", connectedName), "--update-tags")
+		f.wantText(r.log, `theirs: created by fleet "other"`)
+		f.fleet(exitDone, shop("a", "b", "theirs", connectedName), "--prune --dry-run")
+		f.fleet(exitDone, shop("a"), "")
+		f.wantText(f.fleet(exitPending, shop("A"), "--prune --dry-run").out, "/b\n  cluster ", "/subnets/default\n  address         10.", "1. delete")
+		f.wantEndpoints("a", "b", "theirs")
+
+		var view fleetView
+		if err := json.Unmarshal([]byte(f.fleet(exitDone, shop("a"), "--prune --yes -o json").out), &view); err != nil {
+			f.Fatal(err)
+		}
+		if d := view.Deletions; len(d) != 1 || lastSegment(d[0].ID) != "b" || !d[0].Deleted {
+			f.Errorf("got deletions %+v, want only b", d)
+		}
+		f.wantEndpoints("a", "theirs")
+
+		f.wantText(f.fleet(exitDone, shop("a", connectedName), "--delete --yes").log, "connected: listed in the file but not created by this fleet")
+		f.wantEndpoints("theirs")
+		f.wantText(f.fleet(exitDone, "name: shop", "--delete --yes").log, "No endpoints of fleet")
+	})
+}
+
+func TestFleetRejectsAccidentalPruning(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a", "b", "c"), "")
+		for _, test := range []struct{ file, flags, want string }{
+			{"", "--prune --yes", "lists no endpoints"},
+			{"name: shop\nendpoints:\n", "--prune --yes", "use --delete"},
+			{"name: shop\nendpoints: []\n", "--prune --yes --max-deletions 3", "use --delete"},
+			{"", "--delete --yes", "has no name"},
+			{"endpoints: [{endpoint: a}]", "--prune --yes", "has no name"},
+			{shop("a"), "--prune --yes", "2 of the 3 endpoints"},
+			{shop("a", "new"), "--prune --dry-run", "--max-deletions 2"},
+			{shop("a", "b"), "--prune --yes --max-deletions 0", "--max-deletions is 0"},
+			{shop("a", "b"), "--prune", "not a terminal"},
+			{shop("a", "b"), "--prune --delete --yes", "cannot be used together"},
+		} {
+			f.wantText(f.fleet(exitUsage, test.file, test.flags).log, test.want)
+		}
+		f.wantText(f.fleet(exitFailed, shop("a", "b", "renamed\n  subnet: vnet/missing"), "--prune --yes").log, "a listed endpoint could not be connected")
+		f.wantEndpoints("a", "b", "c")
+		f.fleet(exitDone, shop("a"), "--prune --yes --max-deletions 2")
+		f.wantEndpoints("a")
+	})
+}
+
+func TestFleetPromptsBeforeAnyChange(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a", "b"), "")
+		file := filepath.Join(f.TempDir(), "fleet.yaml")
+		if err := os.WriteFile(file, []byte(shop("a", "new")), 0o600); err != nil {
+			f.Fatal(err)
+		}
+		for _, test := range []struct {
+			answer string
+			code   int
+			want   []string
+		}{{"\n", exitPending, []string{"a", "b"}}, {"", exitPending, []string{"a", "b"}}, {"y\n", exitDone, []string{"a", "new"}}} {
+			m, _, log := machineFor(nil, test.answer)
+			m.asks = true
+			if code := run(f.Context(), []string{"fleet", "-f", file, "--prune", "--simulator=" + f.state}, m); code != test.code {
+				f.Fatalf("answer %q: exit code %d, want %d\n%s", test.answer, code, test.code, log)
+			}
+			f.wantText(log.String(), "/new\n", "/b\n", `Delete 1 of the 2 endpoints that fleet "shop" owns?`)
+			f.wantEndpoints(test.want...)
+		}
+	})
+}
+
+func TestFleetKeepsEndpointsOfOtherClusters(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("prod"), "")
+		var staging string
+		f.simulator(func(sim *simulator.Simulator) { staging = sim.AddCluster(simulator.Cluster{}).ClusterID })
+		f.wantText(f.fleet(exitFailed, shop("staging"), "--prune --yes --cluster "+staging).log, "--all-clusters")
+		f.wantEndpoints("prod", "staging")
+		f.fleet(exitDone, shop("staging"), "--prune --yes --all-clusters --cluster "+staging)
+		f.wantEndpoints("staging")
+	})
+}
+
+func TestFleetReportsAnInterruptedDeletion(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a", "b"), "")
+		ctx, cancel := context.WithCancelCause(f.Context())
+		time.AfterFunc(2*time.Second, func() { cancel(errInterrupted) })
+		r := call(ctx, nil, shop("a"), "fleet", "-f", "-", "--prune", "--yes", "--simulator="+f.state)
+		_, command, found := strings.Cut(r.log, "to finish it, run: "+name)
+		if r.code != exitInterrupted || !found {
+			f.Fatalf("%+v", r)
+		}
+		f.simulator(func(sim *simulator.Simulator) { sim.Advance(5 * time.Minute) })
+		f.wantText(f.fleet(exitDone, shop("a"), "--prune --yes").log, "/b is registered in TiDB Cloud but was not found in Azure")
+		command, _, _ = strings.Cut(command, " --simulator")
+		f.run(exitDone, "", command+" --yes")
+		f.wantEndpoints("a")
+	})
+}
+
+func TestFleetChangedTags(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		file := func(team string) string { return "defaults: {tags: {team: " + team + "}}\n" + shop("a") }
+		f.fleet(exitDone, file("sales"), "")
+		f.wantText(f.fleet(exitDone, file("finance"), "-q").log, "a: the tags in Azure differ", "--update-tags")
+		f.wantText(f.fleet(exitDone, file("finance"), "--dry-run").out, "sales", "finance")
+		f.fleet(exitPending, file("finance"), "--dry-run --update-tags")
+		f.fleet(exitDone, "updateTags: true\n"+file("finance"), "--dry-run --update-tags=false")
+		f.fleet(exitDone, "updateTags: true\n"+file("finance"), "")
+		f.fleet(exitDone, file("finance"), "--dry-run --update-tags")
+		f.wantText(f.run(exitDone, "", "export").out, "team: finance")
+	})
+}
+
+func TestExportedFileChangesNothing(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a\n  ip: 10.0.0.50\n  nic: a-nic\n  message: hello\n  tags: {cost: '007', note: 'a: b'}", "b\n  subnet: orders-vnet/default"), "")
+		var second string
+		f.simulator(func(sim *simulator.Simulator) { second = sim.AddCluster(simulator.Cluster{}).ClusterID })
+		f.run(exitDone, "", "connect c --cluster "+second)
+		for flags, endpoints := range map[string]int{"": 3, "-o json": 3, "-A": 4, "--cluster " + second: 1} {
+			r := f.run(exitDone, "", "export "+flags)
+			file, err := parseFleet(strings.NewReader(r.out))
+			if err != nil || len(file.Endpoints) != endpoints || strings.Contains(r.out, "tidbprivatelink-fleet") {
+				f.Fatalf("export %s: %v, want %d endpoints without ownership tags\n%s", flags, err, endpoints, r.out)
+			}
+			if endpoints > 1 {
+				f.wantText(r.out, "10.0.0.50", "a-nic", "hello", `"007"`)
+				f.wantText(r.log, forgottenName+" was not exported")
+			}
+			for _, top := range []string{"", "name: shop\n", "name: new\n"} {
+				if flags != "-o json" || top == "" {
+					f.fleet(exitDone, top+r.out, "--dry-run --update-tags")
+				}
+			}
+		}
+		f.wantText(f.run(exitFailed, "", "export --resource-group empty").log, "no connected endpoints")
+	})
+}

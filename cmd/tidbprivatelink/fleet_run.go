@@ -1,0 +1,206 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+)
+
+// fleetRun is one run of the fleet command.
+type fleetRun struct {
+	app     *app
+	session *session
+	file    *fleetFile
+	options fleetOptions
+
+	owner     prune.Fleet
+	members   []prune.Member // the entries to connect; none with --delete
+	deletions prune.Plan
+	warnings  []string
+}
+
+// newFleetRun reads which endpoints the fleet owns. It changes nothing.
+func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fleetOptions) (*fleetRun, error) {
+	if err := file.identify(ctx, s); err != nil {
+		return nil, err
+	}
+	specs, err := file.specs(s.defaults, o.names, o.wish)
+	if err := errors.Join(file.checkFlags(o.names, o.wish), err); err != nil {
+		return nil, err
+	}
+	r := &fleetRun{app: a, session: s, file: file, options: o, owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
+	switch {
+	case o.delete:
+	case file.Name == "":
+		for _, spec := range specs {
+			r.members = append(r.members, prune.Member{Spec: spec})
+		}
+	default:
+		r.members = r.owner.Members(ctx, specs)
+		r.warnOfOtherFleets()
+	}
+	if o.deletes() {
+		err = r.planDeletions(ctx, specs)
+	}
+	return r, err
+}
+
+// readable returns the specs that may be connected, and the index of each in the file.
+func (r *fleetRun) readable() (specs []endpoint.Spec, entries []int) {
+	for i, m := range r.members {
+		if m.Err == nil {
+			specs, entries = append(specs, m.Spec), append(entries, i)
+		}
+	}
+	return specs, entries
+}
+
+// cluster returns the only cluster that the run affects, or "".
+func (r *fleetRun) cluster() string {
+	specs, _ := r.readable()
+	for _, target := range r.deletions.Targets {
+		specs = append(specs, target.Spec)
+	}
+	return onlyCluster(specs)
+}
+
+// distinguishNames keeps endpoints with equal names apart on a terminal. The rows of d must be the
+// header, the members and the deletions, in this order.
+func (r *fleetRun) distinguishNames(d *document) {
+	var ids []string
+	for _, m := range r.members {
+		ids = append(ids, m.Spec.EndpointID.String())
+	}
+	for _, t := range r.deletions.Targets {
+		ids = append(ids, t.Spec.EndpointID.String())
+	}
+	short := shortNames(ids)
+	for i, row := range d.rows[1:] {
+		d.rows[i+1] = append([]string{short[ids[i]]}, row[1:]...)
+	}
+}
+
+// apply connects the listed endpoints, and then deletes the planned ones.
+func (r *fleetRun) apply(ctx context.Context) (*document, error) {
+	var problems entryProblems
+	d, rows := &document{cluster: r.cluster()}, [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
+	view := fleetView{Endpoints: []memberView{}}
+	snapshots, errs := r.connect(ctx, &problems)
+	unconnected := 0
+	for i, snapshot := range snapshots {
+		service := endpoint.ServiceSnapshot{NodeGroup: r.members[i].Spec.NodeGroup}
+		if errs[i] == nil {
+			service = r.session.connectedService(ctx, service.NodeGroup, snapshot)
+		}
+		member := memberView{viewEndpointAt(service, snapshot), r.session.words.failure(located(r.file.where(i), errs[i]))}
+		status := member.State
+		if errs[i] != nil {
+			status = "Not connected"
+			unconnected++
+		}
+		view.Endpoints, d.names = append(view.Endpoints, member), append(d.names, member.ID)
+		rows = append(rows, []string{snapshot.ID.Name, status, snapshot.PrivateIPAddress, hostAndPort(snapshot.Connection)})
+	}
+	var summary []string
+	if unconnected > 0 {
+		summary = append(summary, fmt.Sprintf("failed to connect %d of %d endpoints", unconnected, len(snapshots)))
+	}
+	undeleted := 0
+	view.Deletions = r.delete(ctx, unconnected > 0, &problems)
+	for _, deletion := range view.Deletions {
+		status := "Deleted"
+		if !deletion.Deleted {
+			status = "Not deleted"
+			undeleted++
+		}
+		if rows = append(rows, []string{lastSegment(deletion.ID), status, deletion.PrivateIPAddress, ""}); r.options.delete {
+			d.names = append(d.names, deletion.ID)
+		}
+	}
+	if undeleted > 0 {
+		summary = append(summary, fmt.Sprintf("failed to delete %d of %d endpoints", undeleted, len(view.Deletions)))
+	}
+	if len(rows) == 1 {
+		d.next = r.nothingToDelete()
+	}
+	view.Warnings = r.warnings
+	d.data, d.warnings = view, r.warnings
+	err := r.failure(ctx, unconnected+undeleted, &problems)
+	if err != nil && ctx.Err() == nil && !r.session.progress.quiet {
+		err = &toldError{strings.Join(summary, ", and "), err}
+	}
+	r.distinguishNames(d.tabulate(rows))
+	return d, err
+}
+
+// connect connects the members, and prints each kind of failure as soon as it occurs.
+func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endpoint.EndpointSnapshot, []error) {
+	if len(r.members) == 0 {
+		return nil, nil
+	}
+	snapshots, errs := make([]endpoint.EndpointSnapshot, len(r.members)), make([]error, len(r.members))
+	s := r.session
+	s.progress.count(len(r.members), "Active")
+	defer s.progress.total()
+	finished := func(i int, err error) {
+		if errs[i] = err; ctx.Err() == nil {
+			r.record(r.file.where(i), err, problems)
+		}
+	}
+	for i, m := range r.members {
+		if snapshots[i].ID = m.Spec.EndpointID; m.Err != nil {
+			finished(i, m.Err)
+		}
+	}
+	specs, entries := r.readable()
+	for result := range s.client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.concurrency}) {
+		i := entries[result.Index]
+		if finished(i, result.Err); result.Err == nil {
+			snapshots[i] = result.Endpoint.Snapshot()
+		}
+	}
+	if differing := s.progress.fleet.otherTags; len(differing) > 0 {
+		r.warn(differing, "the tags in Azure differ from the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
+	}
+	return snapshots, errs
+}
+
+// record counts the result of one endpoint, and prints its error unless it repeats an earlier one.
+func (r *fleetRun) record(at location, err error, problems *entryProblems) {
+	r.session.progress.counted(err == nil)
+	if problems.add(at, err) {
+		r.session.progress.say("fleet", resourceIDs.ReplaceAllString(r.session.words.failure(located(at, err)).String(), "$1"))
+	}
+}
+
+// maxNamesInWarning keeps a warning about thousands of endpoints readable.
+const maxNamesInWarning = 10
+
+// warn adds one warning about several endpoints.
+func (r *fleetRun) warn(endpoints []string, problem, remedy string) {
+	slices.Sort(endpoints)
+	list := strings.Join(endpoints[:min(len(endpoints), maxNamesInWarning)], ", ")
+	if more := len(endpoints) - maxNamesInWarning; more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+	r.warnings = append(r.warnings, fmt.Sprintf("%s: %s; %s", list, problem, remedy))
+}
+
+// failure returns the error of a run in which some endpoints failed, or nil if none did.
+func (r *fleetRun) failure(ctx context.Context, failed int, problems *entryProblems) error {
+	total := len(r.members) + len(r.deletions.Targets)
+	switch {
+	case failed == 0:
+		return nil
+	case ctx.Err() != nil:
+		return fmt.Errorf("%d of %d endpoints did not finish", failed, total)
+	case failed < total:
+		return &partError{problems.err()}
+	}
+	return problems.err()
+}
