@@ -28,10 +28,7 @@ func (renewPolicy) Do(req *policy.Request) (*http.Response, error) {
 	if err := req.RewindBody(); err != nil {
 		return resp, err
 	}
-	if renewed, err := req.Clone(context.WithValue(req.Raw().Context(), renewKey{}, true)).Next(); err == nil {
-		return renewed, nil
-	}
-	return resp, nil
+	return req.Clone(context.WithValue(req.Raw().Context(), renewKey{}, true)).Next()
 }
 
 // renewableCredential bypasses the token cache when renewPolicy requests it, and applies a timeout

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -147,4 +148,26 @@ func TestDeviceCodeWaitsForThePerson(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestOutageDuringRenewal checks that the 401 for a revoked token does not hide why no new token came.
+func TestOutageDuringRenewal(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sim, tokens := simulator.ForTest(t, nil), 0
+		credential := credentialFunc(func(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+			if tokens++; tokens > 1 {
+				return azcore.AccessToken{}, &net.OpError{Op: "dial", Err: errors.New("refused")}
+			}
+			defer sim.ExpireCredentials()
+			return sim.Credential().GetToken(ctx, options)
+		})
+		checkSignInError(t, listWith(t, sim, credential), privatelink.ErrTemporary, "cannot sign in")
+	})
+}
+
+type credentialFunc func(context.Context, policy.TokenRequestOptions) (azcore.AccessToken, error)
+
+func (f credentialFunc) GetToken(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+	return f(ctx, options)
 }

@@ -1,5 +1,6 @@
-// Command connect creates a private endpoint named tidb for a real TiDB Cloud Dedicated
-// cluster. It needs an Azure account and a TiDB Cloud API key, and is safe to run again.
+// Command connect creates a private endpoint named tidb for a TiDB Cloud Dedicated cluster. It reads
+// its credentials from environment variables, so it runs against real accounts or privatelinksim. It
+// is safe to run again.
 package main
 
 import (
@@ -8,12 +9,9 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
-	"os"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
 )
 
 func main() {
@@ -28,17 +26,7 @@ func main() {
 }
 
 func run(ctx context.Context, clusterID, subnetID string, options *endpoint.ClientOptions) error {
-	azureCred, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{
-		ClientOptions: options.ClientOptions,
-	})
-	if err != nil {
-		return err
-	}
-	tidbCred, err := tidbcloud.NewCredential(os.Getenv("TIDBCLOUD_PUBLIC_KEY"), os.Getenv("TIDBCLOUD_PRIVATE_KEY"))
-	if err != nil {
-		return err
-	}
-	client, err := endpoint.NewClientWithCredentials(azureCred, tidbCred, options)
+	client, err := endpointenv.NewClient(options) // reads the same variables as the CLI
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ func TestConnect(t *testing.T) {
 		account := clouds.Simulator.Account()
 		for name, value := range map[string]string{
 			"AZURE_TOKEN_CREDENTIALS": "EnvironmentCredential", "AZURE_AUTHORITY_HOST": "",
+			"ARM_ENDPOINT": "", "TIDBCLOUD_DEDICATED_ENDPOINT": "", "TIDBCLOUD_PRIVATE_KEY_FILE": "",
 			"AZURE_TENANT_ID": account.TenantID, "AZURE_CLIENT_ID": account.ClientID, "AZURE_CLIENT_SECRET": string(account.ClientSecret),
 			"TIDBCLOUD_PUBLIC_KEY": account.APIKey.Public, "TIDBCLOUD_PRIVATE_KEY": string(account.APIKey.Private),
 		} {

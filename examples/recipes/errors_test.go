@@ -1,0 +1,67 @@
+package recipes
+
+import (
+	"errors"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// httpStatus chooses the status that a service returns to its own caller.
+func httpStatus(err error) int {
+	switch endpoint.CodeOf(err) {
+	case "":
+		return http.StatusOK
+	case endpoint.CodeInvalidArgument:
+		return http.StatusBadRequest
+	case endpoint.CodeAddressInUse, endpoint.CodeSubnetFull, endpoint.CodeLocked:
+		return http.StatusConflict
+	}
+	if errors.Is(err, endpoint.ErrTemporary) {
+		return http.StatusServiceUnavailable
+	}
+	return http.StatusInternalServerError
+}
+
+func TestHTTPStatus(t *testing.T) {
+	for err, want := range map[error]int{
+		nil: http.StatusOK,
+		&endpoint.Error{Err: endpoint.ErrInvalidArgument}:      http.StatusBadRequest,
+		&endpoint.Error{Err: endpoint.CodeSubnetFull}:          http.StatusConflict,
+		&endpoint.Error{Err: endpoint.CodeOperationInProgress}: http.StatusServiceUnavailable,
+		errors.New("other"): http.StatusInternalServerError,
+	} {
+		if got := httpStatus(err); got != want {
+			t.Errorf("%v: got %d, want %d", endpoint.CodeOf(err), got, want)
+		}
+	}
+}
+
+// TestTroubleshootingListsEveryCode compares the guide's table with the constants of package endpoint.
+func TestTroubleshootingListsEveryCode(t *testing.T) {
+	page, pageErr := os.ReadFile("../../docs/troubleshooting.md")
+	source, sourceErr := os.ReadFile("../../endpoint/errors_code.go")
+	if err := errors.Join(pageErr, sourceErr); err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n## Error codes")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for name, found := range map[string][][]string{
+		"the guide":     regexp.MustCompile("(?m)^\\| `(\\w+)` \\| `Err").FindAllStringSubmatch(section, -1),
+		"the constants": regexp.MustCompile(`(?m)^\tCode(\w+) Code =`).FindAllStringSubmatch(string(source), -1),
+	} {
+		var codes []endpoint.Code
+		for _, match := range found {
+			codes = append(codes, endpoint.Code(match[1]))
+		}
+		if diff := cmp.Diff(endpoint.PossibleCodeValues(), codes); diff != "" {
+			t.Errorf("PossibleCodeValues (-) differs from %s (+):\n%s", name, diff)
+		}
+	}
+}

@@ -1,0 +1,30 @@
+package pipeline_test
+
+import (
+	"crypto/tls"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+)
+
+func TestSharedRoundTripper(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "ca.pem")
+	t.Setenv("SSL_CERT_FILE", file)
+	first := pipeline.SharedRoundTripper()
+	if pipeline.SharedRoundTripper() != first || pipeline.DefaultRoundTripper() == first {
+		t.Error("only SharedRoundTripper must return the shared transport")
+	}
+	if got := first.(*http.Transport).TLSClientConfig.Renegotiation; got != tls.RenegotiateFreelyAsClient {
+		t.Errorf("Renegotiation is %d, want RenegotiateFreelyAsClient", got)
+	}
+	// privatelinksim writes a new CA to the same path each time it starts.
+	if err := os.WriteFile(file, []byte("another CA"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if pipeline.SharedRoundTripper() == first {
+		t.Error("the transport was not rebuilt after the CA file changed")
+	}
+}

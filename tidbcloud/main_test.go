@@ -1,0 +1,10 @@
+package tidbcloud_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testhome"
+)
+
+func TestMain(m *testing.M) { os.Exit(testhome.Run(m)) }
