@@ -58,6 +58,7 @@ func TestErrorReplies(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			transport := &script{replies: []reply{{"PUT " + endpointPath, test.status, nil, test.body}}}
+			transport.replies = append(transport.replies, transport.replies[0]) // a 401 is retried with a new token
 			_, err := newClient(transport).BeginCreatePrivateEndpoint(t.Context(), endpointID, parameters(), nil)
 			var typed *privatelink.Error
 			var azure *azcore.ResponseError

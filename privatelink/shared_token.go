@@ -2,6 +2,7 @@ package privatelink
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -9,13 +10,30 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
+const (
+	// minSignInPause and maxSignInPause bound how long a failed sign-in is reused. The maximum is also
+	// how long it takes the client to notice a corrected secret.
+	minSignInPause = 5 * time.Second
+	maxSignInPause = time.Minute
+	// rejectionsBeforePause is the number of consecutive rejections after which the failure is reused.
+	// Entra ID occasionally rejects a valid credential (reported).
+	rejectionsBeforePause = 3
+)
+
 // sharedToken shares one token among all pipelines of a client. Otherwise each pipeline would
-// request a token, which takes about a second with the Azure CLI credential.
+// request a token, which takes about a second with the Azure CLI credential. It also shares a failure
+// for a short time, so that many callers do not each wait for their own sign-in to fail.
 type sharedToken struct {
 	inner azcore.TokenCredential
 
-	mu    sync.Mutex
-	token azcore.AccessToken
+	mu      sync.Mutex
+	token   azcore.AccessToken
+	pending chan struct{} // closed when the sign-in in progress ends; nil if there is none
+
+	failures int // consecutive
+	failure  error
+	pause    time.Duration
+	retryAt  time.Time // until when failure is reused
 }
 
 // GetToken implements azcore.TokenCredential.
@@ -23,19 +41,52 @@ func (c *sharedToken) GetToken(ctx context.Context, options policy.TokenRequestO
 	if options.TenantID != "" { // the token of another tenant
 		return c.inner.GetToken(ctx, options)
 	}
-	if ctx.Value(renewKey{}) == nil && options.Claims == "" {
+	reusable := ctx.Value(renewKey{}) == nil && options.Claims == ""
+	for {
 		c.mu.Lock()
-		token := c.token
-		c.mu.Unlock()
-		if fresh(token) {
+		token, failure, pending := c.token, c.failure, c.pending
+		switch {
+		case reusable && fresh(token):
+			c.mu.Unlock()
 			return token, nil
+		case time.Now().Before(c.retryAt):
+			c.mu.Unlock()
+			return azcore.AccessToken{}, failure
+		case pending == nil:
+			c.pending = make(chan struct{})
+			c.mu.Unlock()
+			return c.signIn(ctx, options)
+		}
+		c.mu.Unlock()
+		select {
+		case <-pending:
+		case <-ctx.Done():
+			return azcore.AccessToken{}, ctx.Err()
 		}
 	}
-	token, err := c.inner.GetToken(ctx, options)
-	if err == nil {
+}
+
+// signIn requests a token, records the result and wakes the callers that are waiting for it.
+func (c *sharedToken) signIn(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+	defer func() { // also if the credential panics
 		c.mu.Lock()
-		c.token = token
-		c.mu.Unlock()
+		defer c.mu.Unlock()
+		close(c.pending)
+		c.pending = nil
+	}()
+	token, err := c.inner.GetToken(ctx, options)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var failed *signInError
+	switch {
+	case err == nil:
+		c.token, c.failures, c.pause = token, 0, 0
+	case errors.As(err, &failed):
+		if c.failures++; failed.temporary || c.failures >= rejectionsBeforePause {
+			c.pause = min(max(2*c.pause, minSignInPause), maxSignInPause)
+			c.failure, c.retryAt = err, time.Now().Add(c.pause)
+		}
 	}
 	return token, err
 }

@@ -3,10 +3,12 @@ package privatelink_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -170,4 +172,43 @@ type credentialFunc func(context.Context, policy.TokenRequestOptions) (azcore.Ac
 
 func (f credentialFunc) GetToken(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
 	return f(ctx, options)
+}
+
+func TestFailedSignInIsShared(t *testing.T) {
+	t.Parallel()
+	for cause, want := range map[error]int{&net.OpError{Op: "dial", Err: errors.New("refused")}: 1, errors.New("rejected"): 3} {
+		synctest.Test(t, func(t *testing.T) {
+			sim, failure, signIns := simulator.ForTest(t, nil), cause, 0
+			credential := credentialFunc(func(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+				if signIns++; failure != nil {
+					time.Sleep(time.Second)
+					return azcore.AccessToken{}, failure
+				}
+				return sim.Credential().GetToken(ctx, options)
+			})
+			client, err := privatelink.NewClient(credential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			// Each subscription has its own pipeline.
+			var callers sync.WaitGroup
+			for i := range 50 {
+				callers.Go(func() {
+					_, err := client.NewListPrivateEndpointsPager(fmt.Sprintf("00000000-0000-0000-0000-%012d", i), nil).NextPage(t.Context())
+					if !errors.Is(err, cause) {
+						t.Errorf("got %v, want %v", err, cause)
+					}
+				})
+			}
+			callers.Wait()
+			if signIns != want {
+				t.Errorf("%v: %d sign-ins, want %d", cause, signIns, want)
+			}
+			failure = nil
+			time.Sleep(time.Minute)
+			if _, err := client.NewListPrivateEndpointsPager(sim.Account().SubscriptionID, nil).NextPage(t.Context()); err != nil {
+				t.Errorf("a minute after the recovery: %v", err)
+			}
+		})
+	}
 }

@@ -63,6 +63,7 @@ func TestTemporaryReplies(t *testing.T) {
 		{200, "", true},
 	} {
 		transport := &script{replies: []reply{{"GET " + endpointPath, test.status, nil, test.body}}}
+		transport.replies = append(transport.replies, transport.replies[0]) // a 401 is retried with a new token
 		_, err := newClient(transport).GetPrivateEndpoint(t.Context(), endpointID, nil)
 		if err == nil || errors.Is(err, privatelink.ErrTemporary) != test.want {
 			t.Errorf("%d %s: errors.Is(%v, ErrTemporary) = %t", test.status, test.body, err, !test.want)

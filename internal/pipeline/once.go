@@ -15,4 +15,5 @@ func Once(ctx context.Context) context.Context {
 	return context.WithValue(ctx, onceKey{}, true)
 }
 
-func isOnce(ctx context.Context) bool { return ctx.Value(onceKey{}) != nil }
+// IsOnce reports whether a context comes from [Once].
+func IsOnce(ctx context.Context) bool { return ctx.Value(onceKey{}) != nil }

@@ -37,7 +37,7 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 			return resp, err
 		}
 		tally.Replied(resp)
-		if resp.StatusCode != http.StatusTooManyRequests || p.Retry.MaxRetries != 0 || isOnce(req.Raw().Context()) {
+		if resp.StatusCode != http.StatusTooManyRequests || p.Retry.MaxRetries != 0 || IsOnce(req.Raw().Context()) {
 			return resp, nil
 		}
 		pause, ceiling := RetryAfter(resp), p.maxDelay()
