@@ -12,10 +12,10 @@ func (g goal) decide(spec Spec, now situation) (Action, error) {
 	if err != nil || !action.Changes() {
 		return action, err
 	}
-	if err := now.requireProgress(action); err != nil {
+	if err := now.requireOwnership(g, spec, action); err != nil {
 		return ActionNone, err
 	}
-	if err := now.requireOwnership(g, spec, action); err != nil {
+	if err := now.requireProgress(action); err != nil {
 		return ActionNone, err
 	}
 	return action, nil

@@ -1,9 +1,10 @@
 // Package scenarios runs seeded random scripts against package endpoint, and checks the results
 // against what the simulated clouds really contain.
 //
-// A script has slow responses, other teams that reuse endpoint names, changing specs, crashes and
-// restarts. Four drivers run each script and must agree: a fleet in memory, a fleet that a new client
-// reloads at every step, single calls of Connect and Disconnect, and Reconcile.
+// A script has slow responses, other teams that reuse endpoint names, changing specs and tags, crashes
+// and restarts. Five drivers run each script and must agree: a fleet in memory, a fleet that a new
+// client reloads at every step, single calls of Connect and Disconnect, Reconcile with Disconnect, and
+// Reconcile with ReconcileDisconnect.
 //
 //	go test ./endpoint/internal/scenarios -first 1 -seeds 2000
 //

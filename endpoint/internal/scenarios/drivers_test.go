@@ -19,6 +19,7 @@ type slot struct {
 	hadID  string // the registration of that endpoint
 	maker  string // of the private endpoint that Azure has now
 	listed bool   // TiDB Cloud has listed the private endpoint since the program began to work
+	tagged bool   // the endpoint had a tag of somebody else when the program began to work
 	cut    bool   // the removal has deleted something
 	// loose means that drivers may differ from now on, unfinished that the program was stopped in the last round.
 	loose, unfinished bool
@@ -33,13 +34,13 @@ type driver interface {
 	work(ctx context.Context)
 }
 
-var drivers = []string{"memory", "reloaded", "calls", "reconcile"}
+var drivers = []string{"memory", "reloaded", "calls", "reconcile", "finalizer"}
 
 func newDriver(w *testbed) driver {
 	if w.driver == "memory" || w.driver == "reloaded" {
 		return &fleetDriver{testbed: w, fleet: new(endpoint.Fleet), clients: map[bool]*endpoint.Client{}}
 	}
-	return &singleDriver{testbed: w, previous: make([]endpoint.Reconciliation, len(w.slots))}
+	return &singleDriver{testbed: w, states: make([]string, len(w.slots))}
 }
 
 func throughJSON[T any](value *T) *T {
@@ -111,11 +112,12 @@ func (d *fleetDriver) work(ctx context.Context) {
 	}
 }
 
-// singleDriver runs Connect, or each call of Reconcile, in a new process. It is a careful caller: it
-// disconnects with the spec that the endpoint was connected with.
+// singleDriver makes each call, blocking or reconciling, in a new process. It is a careful caller: it
+// disconnects with the spec that the endpoint was connected with. Only the finalizer passes the last
+// spec, as a controller does, and relies on the state of Reconcile.
 type singleDriver struct {
 	*testbed
-	previous []endpoint.Reconciliation
+	states []string
 }
 
 func (*singleDriver) order(event) error { return nil }
@@ -125,37 +127,62 @@ func (d *singleDriver) work(ctx context.Context) {
 	for _, s := range d.slots {
 		all.Go(func() {
 			if old := s.old; old != nil {
-				if s.had != nil && !d.truth(s.name).fits(old) {
+				spec, now := d.spec(s.name, *old), d.truth(s.name)
+				if s.had != nil && !now.fits(old) {
 					old = s.had
 				}
-				d.locked(func() { s.had = old })
-				if s.err = d.process().Disconnect(ctx, d.spec(s.name, *old), nil); s.err != nil {
+				if d.driver != "finalizer" {
+					spec = d.spec(s.name, *old)
+				}
+				d.locked(func() {
+					// If the name now belongs to somebody else, ReconcileDisconnect skips that endpoint and
+					// still deletes its own registration. The other drivers report a mismatch instead.
+					replaced := now.exists() && s.maker != "program" && !now.fits(s.old)
+					s.had, s.loose = old, s.loose || d.driver == "finalizer" && replaced
+				})
+				if s.err = d.disconnect(ctx, spec, &d.states[s.name]); s.err != nil {
 					return
 				}
-				d.locked(func() { s.old, d.previous[s.name] = nil, endpoint.Reconciliation{} })
+				d.locked(func() { s.old, d.states[s.name] = nil, "" })
 			}
 			if s.want != nil {
-				s.host, s.err = d.connect(ctx, d.spec(s.name, *s.want), &d.previous[s.name])
+				s.host, s.err = d.connect(ctx, d.spec(s.name, *s.want), &d.states[s.name])
 			}
 		})
 	}
 	all.Wait()
 }
 
-func (d *singleDriver) connect(ctx context.Context, spec endpoint.Spec, last *endpoint.Reconciliation) (host string, err error) {
-	if d.driver == "calls" {
-		ep, err := d.process().Connect(ctx, spec, nil)
-		if err != nil {
-			return "", err
-		}
-		return ep.Snapshot().Connection.Host, nil
+func (d *singleDriver) connect(ctx context.Context, spec endpoint.Spec, state *string) (host string, err error) {
+	if d.driver != "calls" {
+		return d.reconcile(ctx, (*endpoint.Client).Reconcile, spec, state)
 	}
+	ep, err := d.process().Connect(ctx, spec, nil)
+	if err != nil {
+		return "", err
+	}
+	return ep.Snapshot().Connection.Host, nil
+}
+
+func (d *singleDriver) disconnect(ctx context.Context, spec endpoint.Spec, state *string) error {
+	if d.driver == "finalizer" {
+		_, err := d.reconcile(ctx, (*endpoint.Client).ReconcileDisconnect, spec, state)
+		return err
+	}
+	return d.process().Disconnect(ctx, spec, nil)
+}
+
+// reconcileMethod is Reconcile or ReconcileDisconnect.
+type reconcileMethod func(*endpoint.Client, context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
+
+// reconcile calls a method until it has a result, and keeps only the state between the calls.
+func (d *singleDriver) reconcile(ctx context.Context, method reconcileMethod, spec endpoint.Spec, state *string) (host string, err error) {
 	for {
-		result, err := d.process().Reconcile(ctx, spec, &endpoint.ReconcileOptions{Previous: last})
+		result, err := method(d.process(), ctx, spec, &endpoint.ReconcileOptions{State: *state})
 		if ctx.Err() != nil {
 			return "", ctx.Err() // the result is lost
 		}
-		if *last = *throughJSON(&result); err != nil {
+		if *state = result.State; err != nil {
 			return "", err
 		}
 		if result.Action == endpoint.ActionNone {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -51,6 +52,8 @@ func (w *testbed) guard(r *http.Request) func() {
 		switch {
 		case r.Method == http.MethodPut && r.Header.Get("If-Match") == "" && t.ProvisioningState == "Succeeded" && s.listed && s.maker != "program":
 			fail("overwrites a listed endpoint")
+		case r.Method == http.MethodPut && t.works() && (!t.fits(s.want) || !s.want.UpdateTags):
+			fail("updates a working endpoint without being asked")
 		case hit && w.round.has("reader"):
 			fail("a reader's key cuts a connection")
 		case hit && s.old != nil && (t.fits(s.old) || t.fits(s.had)):
@@ -113,6 +116,13 @@ func (w *testbed) inspect() {
 		case slices.Index(drivers, w.driver) < 2:
 			fail("leftover: a fleet's registration at its former node group")
 		}
+		switch tags := w.tags(s.name); {
+		case stopped || s.host == "" || !good:
+		case s.want.UpdateTags && s.want.Tag > 0 && t.ProvisioningState == "Succeeded" && tags["team"] != strconv.Itoa(s.want.Tag):
+			fail("tags: ready, but they are not updated")
+		case s.tagged && tags["creator"] == "" && s.maker != "program":
+			fail("tags: a tag of somebody else is removed")
+		}
 		if s.old == nil && s.want == nil && !stopped {
 			s.had, s.hadID = nil, ""
 		} else if t.fits(s.want) && s.old == nil {
@@ -130,7 +140,7 @@ func (w *testbed) inspect() {
 // ask checks Plan and Inspect.
 func (w *testbed) ask(s *slot, t truth) {
 	ctx, spec, good := context.Background(), w.spec(s.name, *s.want), t.works() && t.fits(s.want)
-	if plan, err := w.process().Plan(ctx, spec, nil); (err == nil && len(plan.Actions) == 0) != good {
+	if plan, err := w.process().Plan(ctx, spec, nil); (err == nil && (len(plan.Actions) == 0 || plan.Actions[0] == endpoint.ActionUpdateTags)) != good {
 		w.fail("report: Plan", "pe%d: %v; plan: %v, %v", s.name, t, plan.Actions, err)
 	}
 	network := w.Simulator.Network(spec.SubnetID.String())

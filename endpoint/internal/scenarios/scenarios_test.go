@@ -54,6 +54,9 @@ func judge(t *testing.T, s script) map[string]failure {
 		if s.Crowd > 0 && i >= 2 {
 			break // only fleets have queues
 		}
+		if name == "finalizer" && !slices.ContainsFunc(s.Rounds, func(r round) bool { return r.has("remove") }) {
+			break // it would repeat the previous driver
+		}
 		synctest.Test(t, func(*testing.T) {
 			w := newTestbed(s, name)
 			outcomes = append(outcomes, w.play())
@@ -97,6 +100,9 @@ func (w *testbed) play() (outcomes [][]outcome) {
 				w.interfere(e)
 				time.Sleep(10 * time.Minute)
 			}
+		}
+		for _, s := range w.slots {
+			s.tagged = w.tags(s.name)["creator"] != ""
 		}
 		w.pass(d, events, racing)
 		if len(racing) > 0 && !w.round.has("stop") {

@@ -37,10 +37,12 @@ type event struct {
 
 // A want is a spec, encoded as numbers.
 type want struct {
-	Target   int // 0 and 1 are the node groups of one cluster, 2 is another cluster, 3 is in another project
-	Subnet   int
-	Replace  int
-	Spelling int // bit 0: the default node group is not named; bit 1: capitals; bit 2: the endpoint's name alone
+	Target     int // 0 and 1 are the node groups of one cluster, 2 is another cluster, 3 is in another project
+	Subnet     int
+	Replace    int
+	Spelling   int // bit 0: the default node group is not named; bit 1: capitals; bit 2: the endpoint's name alone
+	Tag        int // the value of the tag "team"; 0 for no tag
+	UpdateTags bool
 }
 
 var (
@@ -69,8 +71,10 @@ func draw(seed uint64) script {
 	}
 	// Most wants of a name are like the last one: collisions are what the test searches for.
 	last, restless := make([]want, pick(r, 1, 1, 2)), pick(r, 10, 25, 60)
+	tags := rand.New(rand.NewPCG(seed, 2)) // separate, so that the rest of a script does not depend on it
 	vary := func(name, percent int) want {
 		w := last[name]
+		w.Tag, w.UpdateTags = tags.IntN(3), tags.IntN(2) == 0
 		if w.Replace, w.Spelling = r.IntN(2), r.IntN(8); chance(percent) {
 			w.Target = pick(r, 0, 0, 1, 1, 2, 3)
 		}

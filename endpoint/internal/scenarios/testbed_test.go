@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"path"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -102,6 +103,9 @@ func (w *testbed) spec(name int, wanted want) endpoint.Spec {
 	spec := endpoint.Spec{
 		NodeGroup: endpoint.NodeGroupID{Cluster: to.cluster, ID: to.group}, EndpointID: w.id(name), SubnetID: w.subnets[wanted.Subnet], MaxReplacements: wanted.Replace,
 	}
+	if spec.UpdateTags = wanted.UpdateTags; wanted.Tag > 0 {
+		spec.Tags = map[string]string{"team": strconv.Itoa(wanted.Tag)}
+	}
 	if wanted.Spelling&1 != 0 && wanted.Target != 1 {
 		spec.NodeGroup.ID = ""
 	}
@@ -141,6 +145,15 @@ func (w *testbed) truth(name int) truth {
 		}
 	}
 	return t
+}
+
+// tags returns the tags that Azure shows for a name. The crowd has none.
+func (w *testbed) tags(name int) map[string]string {
+	if name >= 2 {
+		return nil
+	}
+	pe, _ := w.Azure.GetPrivateEndpoint(context.Background(), w.id(name), &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	return pe.Tags
 }
 
 func (t truth) exists() bool { return t.ID != "" }
@@ -208,7 +221,7 @@ func (w *testbed) interfere(e event) {
 	// The address is the old one or one that nobody has had, so that it does not depend on the driver.
 	p := privatelink.PrivateEndpointParameters{
 		Location: "eastus2", SubnetID: w.subnets[e.Want.Subnet], Service: must(privatelink.ParsePrivateLinkServiceID(to.service)),
-		PrivateIPAddress: fmt.Sprintf("10.%d.%d.%d", e.Want.Subnet, 100+w.at, 10+4*e.Name+e.N),
+		PrivateIPAddress: fmt.Sprintf("10.%d.%d.%d", e.Want.Subnet, 100+w.at, 10+4*e.Name+e.N), Tags: map[string]string{"creator": "others"},
 	}
 	if e.N == 1 {
 		p.Service = must(privatelink.ParseAlias(to.alias))
