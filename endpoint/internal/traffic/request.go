@@ -28,6 +28,8 @@ const (
 	Unregister     Request = "DELETE connection"
 	// ListNodeGroups is sent after an odd reply about a cluster alone; no fault begins with it.
 	ListNodeGroups Request = "list node groups"
+	// ListClusters lists projects or clusters, to confirm that a cluster was deleted. No fault begins with it.
+	ListClusters Request = "list clusters"
 )
 
 // Azure reports whether Azure Resource Manager answers.
@@ -74,6 +76,8 @@ func RequestOf(r *http.Request) Request {
 		return ListGroup
 	case last == "tidbNodeGroups":
 		return ListNodeGroups
+	case last == "projects", last == "clusters":
+		return ListClusters
 	}
 	return ""
 }
