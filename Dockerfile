@@ -15,7 +15,8 @@ ENV PRIVATELINKSIM_LISTEN=0.0.0.0:8443 \
     PRIVATELINKSIM_INSECURE_EXPOSE=true \
     PRIVATELINKSIM_NAME=simulator \
     PRIVATELINKSIM_CA=/shared/ca.pem \
-    PRIVATELINKSIM_ENV=/shared/sim.env
+    PRIVATELINKSIM_ENV=/shared/sim.env \
+    PRIVATELINKSIM_ENV_MODE=0644
 VOLUME /shared
 EXPOSE 8443
 HEALTHCHECK --interval=2s --timeout=3s --start-period=10s CMD ["/privatelinksim", "-health"]

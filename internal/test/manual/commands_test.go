@@ -36,8 +36,8 @@ var notRun = map[string]string{
 	"terraform ":                          "it needs providers; TestTerraform applies the configuration",
 	"TIDBPRIVATELINK_LIVE=":               "it needs accounts; TestSimulator runs the same steps",
 	"PRIVATELINKSIM_RECORDINGS=":          "it needs a recording; TestSimulator runs it with one",
-	"TIDBPRIVATELINK_AZURERM=":            "it needs the provider",
-	"go install github.com/hashicorp/terraform-": "it takes 15 minutes",
+	"micromamba ":                         "it downloads programs; .ci/run installs the same packages",
+	"PATH=/tmp/terraform/":                "it needs the provider; .ci/run runs the same test",
 }
 
 const connectOrders = "tidbprivatelink connect orders --cluster CLUSTER_ID --subnet SUBNET_ID"
