@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -19,7 +20,7 @@ import (
 // actor is another user of both clouds with credentials of its own.
 type actor struct {
 	w     *chaosWorld
-	token string
+	token *atomic.Pointer[string]
 	tidb  *tidbcloud.Client
 	key   simulator.APIKey
 }
@@ -29,7 +30,9 @@ func newActor(w *chaosWorld) actor {
 	token := must(w.sim.Credential().GetToken(context.Background(), policy.TokenRequestOptions{}))
 	options := &tidbcloud.ClientOptions{}
 	options.Transport = w.sim
-	return actor{w, token.Token, must(tidbcloud.NewClient(must(tidbcloud.NewCredential(key.Public, string(key.Private))), options)), key}
+	current := new(atomic.Pointer[string])
+	current.Store(&token.Token)
+	return actor{w, current, must(tidbcloud.NewClient(credentialOf(key), options)), key}
 }
 
 // actorKinds returns what other users do meanwhile.
@@ -90,7 +93,7 @@ func actorKinds() []chaosKind {
 
 // connect connects the same spec from another process.
 func (a actor) connect(spec endpoint.Spec) bool {
-	client := newChaosClient(a.w, a.w.transport(context.Background(), "another", false), a.key)
+	client := newChaosClient(a.w, a.w.transport(context.Background(), "another", false), credentialOf(a.key))
 	a.w.background.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 		defer cancel()
@@ -166,7 +169,7 @@ func neighbourOf(id string) string { return id + "-theirs" }
 // azure sends a request to Azure past all faults.
 func (a actor) azure(method, id, body string, into any) (status int) {
 	r := must(http.NewRequest(method, "https://management.azure.com"+id+"?api-version=2024-05-01", strings.NewReader(body)))
-	r.Header.Set("Authorization", "Bearer "+a.token)
+	r.Header.Set("Authorization", "Bearer "+*a.token.Load())
 	r.Header.Set("Content-Type", "application/json")
 	resp := must(a.w.sim.Do(r))
 	defer resp.Body.Close()

@@ -27,7 +27,7 @@ var (
 func chaosSeeds(t *testing.T) (full, most uint64) {
 	switch text := os.Getenv("CHAOS_SEEDS"); {
 	case text == "covered":
-		return 10_000, chaosCoverage
+		return 10_000, 10 * chaosCoverage // the search ends when every pair has met
 	case text != "":
 		n, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
@@ -84,12 +84,9 @@ func TestChaos(t *testing.T) {
 					if choosy && !p.canReach(missing) {
 						continue
 					}
-					// A plan takes milliseconds. In a bubble where something spins no time passes.
-					spins := time.AfterFunc(5*time.Minute, func() { panic("a step neither sends, changes nor sleeps: " + p.command()) })
-					out := p.play(t, false)
-					spins.Stop()
-					if len(out.wrong) > 0 {
-						tellFailure(t, p)
+					out := playAndReport(t, p)
+					if !choosy && seed%accountEvery == 0 {
+						out.wrong = append(out.wrong, playAndReport(t, drawChaos(accountSeeds+seed/accountEvery)).wrong...)
 					}
 					mu.Lock()
 					played++
@@ -106,6 +103,21 @@ func TestChaos(t *testing.T) {
 	if missing := total.missing(); most >= chaosCoverage && len(missing) > 0 {
 		t.Errorf("never met: %v", missing)
 	}
+}
+
+// accountEvery is the number of seeds for each additional plan with an account fault.
+const accountEvery = 50
+
+// playAndReport plays a plan and reports it if it fails.
+func playAndReport(t *testing.T, p chaosPlan) chaosOutcome {
+	// A plan takes milliseconds. In a synctest bubble, time does not pass while a goroutine spins.
+	spins := time.AfterFunc(5*time.Minute, func() { panic("a step neither sends, changes nor sleeps: " + p.command()) })
+	out := p.play(t, false)
+	spins.Stop()
+	if len(out.wrong) > 0 {
+		tellFailure(t, p)
+	}
+	return out
 }
 
 // tellFailure shrinks a plan that fails and reports how to replay it and what happened.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // chaosPlan is drawn from a seed: a world, what is done in it, and what goes wrong.
@@ -17,6 +18,7 @@ type chaosPlan struct {
 	clusters  []bool // whether each was just created
 	specs     []chaosSpec
 	faults    []chaosFault
+	behavior  simulator.TiDBCloudBehavior
 
 	retryDelay time.Duration // of azcore's retries
 
@@ -66,6 +68,9 @@ func drawChaos(seed uint64) chaosPlan {
 		p.faults = append(p.faults, drawFault(rand.New(rand.NewPCG(seed, uint64(i+1))), p))
 	}
 	p.letReplace()
+	if seed >= accountSeeds {
+		p.addAccountFault()
+	}
 	return p
 }
 
@@ -121,7 +126,7 @@ func keeps(mask uint64, i int) bool { return mask>>i&1 == 1 }
 
 func (p chaosPlan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, connected before: %v, clusters just created: %v\n", p.verb, p.connected, p.clusters)
+	fmt.Fprintf(&b, "%s, connected before: %v, clusters just created: %v, TiDB Cloud: %+v\n", p.verb, p.connected, p.clusters, p.behavior)
 	for i, spec := range p.specs {
 		if keeps(p.keepSpecs, i) {
 			fmt.Fprintf(&b, "  spec %d: %+v\n", i, spec)

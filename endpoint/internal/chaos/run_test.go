@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -33,6 +34,10 @@ type chaosOutcome struct {
 	requests int
 	took     time.Duration
 	log      simulator.Journal
+	kinds    []traffic.Request // that the client sent while faults were armed
+	returned []error           // by the verb
+	// interrupted means that the verb returned an error after it had sent a change.
+	interrupted bool
 }
 
 // play runs a plan in a bubble of its own.
@@ -41,7 +46,7 @@ func (p chaosPlan) play(t *testing.T, verbose bool) (out chaosOutcome) {
 		w := newChaosWorld(p, verbose)
 		start := time.Now()
 		w.play()
-		out = chaosOutcome{w.wrong, w.reached, int(w.requests.Load()), time.Since(start), nil}
+		out = chaosOutcome{w.wrong, w.reached, int(w.requests.Load()), time.Since(start), nil, w.kinds, w.returned, w.interrupted}
 		if verbose {
 			out.log = append(w.sim.Journal(), w.log...)
 			slices.SortStableFunc(out.log, func(a, b simulator.Entry) int { return a.Time.Compare(b.Time) })
@@ -135,6 +140,9 @@ func (w *chaosWorld) call() error {
 		w.note("%s %s: %v", w.plan.verb, spec.EndpointID.Name, err)
 		w.judgeReturn(spec, err)
 		all = append(all, err)
+		if err != nil {
+			w.recordError(err)
+		}
 	}
 	if w.plan.verb == "ConnectAll" {
 		var specs []endpoint.Spec
@@ -154,6 +162,13 @@ func (w *chaosWorld) call() error {
 		w.fail("%s sent %d requests", w.plan.verb, sent)
 	}
 	return errors.Join(all...)
+}
+
+func (w *chaosWorld) recordError(err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.returned = append(w.returned, err)
+	w.interrupted = slices.ContainsFunc(w.kinds, only(traffic.PutEndpoint, traffic.DeleteEndpoint, traffic.Register, traffic.Unregister))
 }
 
 // stepFleet takes steps, each with a fleet that was encoded and decoded. One of which

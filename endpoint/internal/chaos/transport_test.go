@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -87,6 +88,9 @@ func (w *chaosWorld) travel(r *http.Request, who string) error {
 func (w *chaosWorld) strike(kind traffic.Request) (wire *chaosFault) {
 	var begin []int
 	w.mu.Lock()
+	if w.armed && !slices.Contains(w.kinds, kind) {
+		w.kinds = append(w.kinds, kind)
+	}
 	for i := range w.plan.faults {
 		f := &w.plan.faults[i]
 		if !w.armed || !keeps(w.plan.keepFaults, i) || f.request != kind {

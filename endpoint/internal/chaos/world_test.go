@@ -38,26 +38,31 @@ type chaosWorld struct {
 	differ  atomic.Int64 // between the clock of the process that saved a state and that of the next one
 	mixes   bool         // replies may be mixed up
 
-	mu         sync.Mutex
-	armed      bool
-	met        []int  // by fault: how many requests of its kind there were
-	struck     []bool // by fault
-	requests   atomic.Int64
-	sent       map[string]int       // by method and path
-	deleted    map[string]int       // by endpoint ID and kind of request: in this call
-	sound      map[string]bool      // by endpoint ID: it was healthy when this call began
-	brokenAt   map[string]time.Time // by endpoint ID: when a fault or another user broke it last
-	neighbours map[string]bool      // endpoints of others
-	curing     atomic.Bool          // a remedy is being carried out
-	down       map[bool]outage      // by whether it is Azure
-	refused    map[time.Time]int    // requests that met an outage, by minute
-	replies    map[string][]byte    // by path, see keep
-	lag        simulator.ReadLag
-	lagging    []int // the faults whose lag is in force
-	wrong      []string
-	reached    map[chaosCell]int
-	log        simulator.Journal
-	verbose    bool
+	mu          sync.Mutex
+	key         simulator.APIKey // the client's
+	credential  *tidbcloud.Credential
+	kinds       []traffic.Request // that the client sent while faults were armed
+	returned    []error           // by the verb
+	interrupted bool              // see chaosOutcome
+	armed       bool
+	met         []int  // by fault: how many requests of its kind there were
+	struck      []bool // by fault
+	requests    atomic.Int64
+	sent        map[string]int       // by method and path
+	deleted     map[string]int       // by endpoint ID and kind of request: in this call
+	sound       map[string]bool      // by endpoint ID: it was healthy when this call began
+	brokenAt    map[string]time.Time // by endpoint ID: when a fault or another user broke it last
+	neighbours  map[string]bool      // endpoints of others
+	curing      atomic.Bool          // a remedy is being carried out
+	down        map[bool]outage      // by whether it is Azure
+	refused     map[time.Time]int    // requests that met an outage, by minute
+	replies     map[string][]byte    // by path, see keep
+	lag         simulator.ReadLag
+	lagging     []int // the faults whose lag is in force
+	wrong       []string
+	reached     map[chaosCell]int
+	log         simulator.Journal
+	verbose     bool
 
 	background sync.WaitGroup
 }
@@ -77,6 +82,12 @@ func newChaosWorld(p chaosPlan, verbose bool) *chaosWorld {
 	w := &chaosWorld{
 		plan: p, sim: simulator.New(options), met: make([]int, len(p.faults)), struck: make([]bool, len(p.faults)),
 		sent: map[string]int{}, brokenAt: map[string]time.Time{}, neighbours: map[string]bool{}, down: map[bool]outage{}, refused: map[time.Time]int{}, replies: map[string][]byte{}, reached: map[chaosCell]int{}, verbose: verbose,
+	}
+	w.key = w.sim.Account().APIKey
+	if p.behavior != (simulator.TiDBCloudBehavior{}) {
+		if err := w.sim.SetTiDBCloudBehavior(p.behavior); err != nil {
+			panic(err)
+		}
 	}
 	for _, fresh := range p.clusters {
 		w.clusters = append(w.clusters, w.sim.AddCluster(simulator.Cluster{JustCreated: fresh}))
@@ -124,15 +135,21 @@ func (w *chaosWorld) start() {
 	w.working, w.exit = context.WithCancel(context.Background())
 	w.dead = false
 	transport := w.transport(w.working, "client", true)
-	w.client = newChaosClient(w, transport, w.sim.Account().APIKey)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.credential = credentialOf(w.key)
+	w.client = newChaosClient(w, transport, w.credential)
+}
+
+func credentialOf(key simulator.APIKey) *tidbcloud.Credential {
+	return must(tidbcloud.NewCredential(key.Public, string(key.Private)))
 }
 
 // newChaosClient returns a client of both clouds. Every retry waits for the longest delay,
 // because azcore's jitter does not depend on the seed.
-func newChaosClient(w *chaosWorld, transport policy.Transporter, key simulator.APIKey) *endpoint.Client {
+func newChaosClient(w *chaosWorld, transport policy.Transporter, credential *tidbcloud.Credential) *endpoint.Client {
 	options := azcore.ClientOptions{Transport: transport, Retry: w.plan.retry()}
 	azure := must(privatelink.NewClient(newSignIn(w.sim.Account(), transport, w.plan.retry()), &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: options}}))
-	credential := must(tidbcloud.NewCredential(key.Public, string(key.Private)))
 	tidb := must(tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{ClientOptions: options}))
 	return must(endpoint.NewClient(azure, tidb, nil))
 }
