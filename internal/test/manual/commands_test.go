@@ -24,6 +24,8 @@ var notRun = map[string]string{
 	".ci/run":                             "it runs this test",
 	"make lint":                           "CI runs the linters",
 	"make snapshot":                       "CI builds a snapshot",
+	"kubectl ":                            "it needs a Kubernetes cluster; TestLifecycle creates the same objects in a real API server",
+	"go -C examples/controller ":          "it needs a Kubernetes API server; .ci/run runs its test",
 	"temporal ":                           "the tests of module temporal run the Temporal CLI",
 	"go -C examples/temporal run ":        "it needs a Temporal server",
 	"go -C simulator/sqlbackend install ": "it takes minutes to build; its own test runs it",
@@ -52,6 +54,7 @@ var prerequisites = map[string]string{
 	"docs/adopt-endpoint.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"PUT","path":"ENDPOINT_ID?api-version=2024-05-01","body":{"location":"eastus2",` +
 		`"properties":{"subnet":{"id":"SUBNET_ID"},"manualPrivateLinkServiceConnections":[{"name":"tidb","properties":{"privateLinkServiceId":"SERVICE_ID"}}]}}}' && ` +
 		`curl -fsS "$PRIVATELINKSIM_URL/_sim/clock/advance" -d '{"duration":"2m"}'`,
+	"docs/move-subnet.md": connectOrders + ` && curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"new-vnet","addressPrefix":"10.1.0.0/16"}'`,
 	"docs/fleet-file.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"orders-vnet"}' && ` +
 		`curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"billing-vnet"}'`,
 }

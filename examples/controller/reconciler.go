@@ -1,0 +1,193 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/tools/events"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+const (
+	finalizer = "tidb.example.com/disconnect"
+
+	conditionReady       = "Ready"       // the endpoint works, and the Secret is up to date
+	conditionProgressing = "Progressing" // the controller is changing something or waiting for a cloud
+
+	// errorPause follows an error that needs a person. The work queue's own backoff starts at
+	// milliseconds, which would use up the API key's rate limit.
+	errorPause = 5 * time.Minute
+)
+
+// endpointClient is the part of *endpoint.Client that the controller uses.
+type endpointClient interface {
+	Reconcile(context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
+	ReconcileDisconnect(context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
+}
+
+type reconciler struct {
+	kube          client.Client
+	events        events.EventRecorder
+	endpoints     endpointClient
+	checkInterval time.Duration
+}
+
+func addReconciler(manager ctrl.Manager, endpoints endpointClient, checkInterval time.Duration) error {
+	return ctrl.NewControllerManagedBy(manager).
+		// Without the predicate, each status update would start the next call before its pause is over.
+		For(&PrivateEndpoint{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Owns(&corev1.Secret{}, builder.OnlyMetadata).
+		Complete(&reconciler{manager.GetClient(), manager.GetEventRecorder("tidb-endpoint-controller"), endpoints, checkInterval})
+}
+
+// Reconcile takes one step for an object and returns when to take the next.
+func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	object := &PrivateEndpoint{}
+	if err := r.kube.Get(ctx, request.NamespacedName, object); err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	deleting := !object.DeletionTimestamp.IsZero()
+	if deleting && !controllerutil.ContainsFinalizer(object, finalizer) {
+		return ctrl.Result{}, nil
+	}
+	if controllerutil.AddFinalizer(object, finalizer) {
+		if err := r.kube.Update(ctx, object); err != nil {
+			return ctrl.Result{}, err
+		}
+	}
+
+	before := object.DeepCopy()
+	step := r.connect
+	if deleting {
+		step = r.disconnect
+	}
+	after := step(ctx, object)
+	if deleting && after == 0 {
+		controllerutil.RemoveFinalizer(object, finalizer)
+		return ctrl.Result{}, client.IgnoreNotFound(r.kube.Update(ctx, object))
+	}
+	if err := r.saveStatus(ctx, before, object); err != nil {
+		return ctrl.Result{}, err
+	}
+	return ctrl.Result{RequeueAfter: after}, nil
+}
+
+// connect takes one step toward a working endpoint, and returns the pause before the next.
+func (r *reconciler) connect(ctx context.Context, object *PrivateEndpoint) time.Duration {
+	spec, err := specOf(object)
+	if err != nil {
+		return reportError(object, err, 0)
+	}
+	result, err := r.endpoints.Reconcile(ctx, spec, &endpoint.ReconcileOptions{State: object.Status.State})
+	object.Status.State = result.State // store it even after an error
+	if err != nil {
+		return reportError(object, err, result.After)
+	}
+	verdict := endpoint.Judge(spec, result.Service, result.Endpoint)
+	if result.Action != endpoint.ActionNone {
+		return reportProgress(object, result, verdict.Works)
+	}
+
+	object.Status.EndpointID, object.Status.Host = result.Endpoint.ID.String(), result.Endpoint.Connection.Host
+	setCondition(object, conditionProgressing, metav1.ConditionFalse, "Connected", result.Message)
+	if err := r.writeSecret(ctx, object, result.Endpoint); err != nil {
+		setCondition(object, conditionReady, metav1.ConditionFalse, "SecretNotWritten", err.Error())
+		return min(errorPause, r.checkInterval)
+	}
+	if verdict.Works {
+		setCondition(object, conditionReady, metav1.ConditionTrue, "Connected", "")
+	} else { // the endpoint is connected, but its cluster may be paused
+		setCondition(object, conditionReady, metav1.ConditionFalse, "ClusterUnavailable", verdict.Reason)
+	}
+	return wait.Jitter(r.checkInterval, 0.1) // spreads out the checks of many objects
+}
+
+// disconnect takes one step toward deleting the endpoint. It returns 0 when nothing is left to delete.
+func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) time.Duration {
+	spec, err := specOf(object)
+	if err != nil && object.Status.State == "" {
+		return 0 // the spec was never valid, so nothing was created
+	}
+	// The state records what was created, so the spec may have changed or become invalid since.
+	result, err := r.endpoints.ReconcileDisconnect(ctx, spec, &endpoint.ReconcileOptions{State: object.Status.State})
+	object.Status.State = result.State
+	switch {
+	case errors.Is(err, endpoint.ErrMismatch): // the endpoint belongs to somebody else
+		result.Message = err.Error()
+	case err != nil:
+		return reportError(object, err, result.After)
+	case result.Action != endpoint.ActionNone:
+		return reportProgress(object, result, false)
+	}
+	if result.Message != "" {
+		r.events.Eventf(object, nil, corev1.EventTypeWarning, "NotFullyDeleted", "Disconnect", "%.1000s", result.Message)
+	}
+	return 0
+}
+
+// specOf returns the spec of an object's endpoint. The Azure name contains the object's UID, so two
+// objects never manage the same endpoint, even in different namespaces or Kubernetes clusters.
+func specOf(object *PrivateEndpoint) (endpoint.Spec, error) {
+	spec, err := endpoint.ParseSpec(object.Spec.ClusterID, object.Spec.SubnetID, fmt.Sprintf("%.50s-%.8s", object.Name, object.UID))
+	spec.NodeGroup.ID, spec.MaxReplacements = object.Spec.NodeGroupID, object.Spec.MaxReplacements
+	spec.Tags, spec.UpdateTags = object.Spec.Tags, true
+	return spec, err
+}
+
+// saveStatus writes the status if it has changed. It does so even during shutdown, because the state
+// may record a change that was just made in a cloud.
+func (r *reconciler) saveStatus(ctx context.Context, before, object *PrivateEndpoint) error {
+	if equality.Semantic.DeepEqual(before.Status, object.Status) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	return r.kube.Status().Patch(ctx, object, client.MergeFrom(before))
+}
+
+// reportProgress sets the conditions for a step that is not the last, and returns the pause.
+func reportProgress(object *PrivateEndpoint, result endpoint.Reconciliation, works bool) time.Duration {
+	reason, message := string(result.Action), cmp.Or(result.Message, result.Action.String())
+	setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, message)
+	// An endpoint keeps working during a tag update, and a throttled or unconfirmed read proves nothing.
+	harmless := works || result.Action == endpoint.ActionConfirm
+	if !harmless || meta.FindStatusCondition(object.Status.Conditions, conditionReady) == nil {
+		setCondition(object, conditionReady, metav1.ConditionFalse, reason, message)
+	}
+	return max(result.After, time.Millisecond) // a RequeueAfter of 0 means never
+}
+
+// reportError sets the conditions for a failed step, and returns the pause.
+func reportError(object *PrivateEndpoint, err error, after time.Duration) time.Duration {
+	reason := string(endpoint.CodeOf(err))
+	switch {
+	case errors.Is(err, context.Canceled): // the controller is shutting down
+	case errors.Is(err, endpoint.ErrTemporary):
+		setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, err.Error())
+		setCondition(object, conditionReady, metav1.ConditionUnknown, reason, err.Error())
+	default:
+		setCondition(object, conditionProgressing, metav1.ConditionFalse, reason, err.Error())
+		setCondition(object, conditionReady, metav1.ConditionFalse, reason, err.Error())
+	}
+	return cmp.Or(after, errorPause)
+}
+
+func setCondition(object *PrivateEndpoint, kind string, status metav1.ConditionStatus, reason, message string) {
+	meta.SetStatusCondition(&object.Status.Conditions, metav1.Condition{
+		Type: kind, Status: status, Reason: reason, Message: message, ObservedGeneration: object.Generation,
+	})
+}
