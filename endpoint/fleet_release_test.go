@@ -125,7 +125,7 @@ func TestChangedTagsAreTold(t *testing.T) {
 			t.Errorf("a member whose spec has changed is not ready: %+v", m)
 		}
 		fleet, _ = w.steps(t, fleet, w.sim, options)
-		if m := fleet.Members()[0]; !strings.HasSuffix(strings.Split(m.Message, ";")[0], ": cost") || !m.Ready {
+		if m := fleet.Members()[0]; !strings.HasSuffix(m.Message, ": cost is missing") || !m.Ready {
 			t.Errorf("%+v", m)
 		}
 		service, err := privatelink.ParsePrivateLinkServiceID(fleet.Members()[0].Endpoint.ServiceID)

@@ -289,3 +289,25 @@ func TestMemberWithAnErrorSurvivesJSON(t *testing.T) {
 		}
 	})
 }
+
+func TestMemberStaysReadyWhileItsTagsAreUpdated(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, spec := fleetOf(t, w.Spec), w.Spec
+		finish(t, w.Client, fleet)
+		spec.Tags, spec.UpdateTags = map[string]string{"team": "orders"}, true
+		check(t, fleet.Set(spec))
+		steps(t, w.Client, fleet, func() {
+			reload(t, fleet)
+			if m := fleet.Members()[0]; !m.Ready || m.Message != "" {
+				t.Errorf("during %q, Ready is %v and Message is %q", m.Action, m.Ready, m.Message)
+			}
+		})
+		pe, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+		check(t, err)
+		if m := fleet.Members()[0]; pe.Tags["team"] != "orders" || !m.Ready || m.Message != "" {
+			t.Errorf("the tags are %v, and the member is %+v", pe.Tags, m)
+		}
+	})
+}
