@@ -60,30 +60,6 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 	}
 }
 
-func reconcile(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, status *string) (requeueAfter time.Duration, err error) {
-	var previous endpoint.Reconciliation
-	if *status != "" {
-		if err := json.Unmarshal([]byte(*status), &previous); err != nil {
-			return 0, err
-		}
-	}
-	result, stepErr := client.Reconcile(ctx, spec, &endpoint.ReconcileOptions{Previous: &previous})
-	encoded, err := json.Marshal(result)
-	if err != nil {
-		return 0, err
-	}
-	*status = string(encoded) // save the result even if the step failed
-
-	switch {
-	case stepErr != nil:
-		return 0, stepErr // the work queue retries with backoff
-	case result.Action == endpoint.ActionNone:
-		return time.Hour, nil // ready; check for drift later
-	default:
-		return result.After, nil
-	}
-}
-
 func wantActive(t *testing.T, clouds *endpointtest.Clouds) {
 	t.Helper()
 	if got := clouds.Simulator.Snapshot().Connections; len(got) != 1 || got[0].State != "ACTIVE" {
@@ -115,24 +91,5 @@ func TestRunFleet(t *testing.T) {
 			}
 		}
 		wantActive(t, clouds)
-	})
-}
-
-func TestReconcile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
-		var status string
-		for range 100 {
-			after, err := reconcile(t.Context(), clouds.Client, clouds.Spec, &status)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if after == time.Hour {
-				wantActive(t, clouds)
-				return
-			}
-			clouds.Simulator.Advance(after)
-		}
-		t.Errorf("not ready after 100 calls: %s", status)
 	})
 }
