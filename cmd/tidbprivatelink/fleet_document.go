@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -48,14 +50,21 @@ func parseDocument(text []byte) (*yaml.Node, error) {
 // countValues estimates the number of nodes in a document without parsing it. It counts brackets,
 // list items and the pieces of text between punctuation, including those in strings and comments.
 func countValues(text []byte) (n int) {
-	inValue := false
-	for i, c := range text {
-		beforeSpace := i+1 == len(text) || text[i+1] <= ' ' || text[i+1] >= 0x80
+	inValue, afterColon := false, false
+	for len(text) > 0 {
+		c, size := utf8.DecodeRune(text)
+		text = text[size:]
+		next, _ := utf8.DecodeRune(text)
 		switch {
-		case c == '[', c == '{', !inValue && beforeSpace && (c == '-' || c == '?' || c == ':'):
+		case c == '[', c == '{', !inValue && unicode.IsSpace(next) && (c == '-' || c == '?' || c == ':'):
 			n, inValue = n+1, false
-		case c == ',', c == ']', c == '}', c == '\n', c == '\r', c == ':':
-			inValue = false
+		case c == ',':
+			if !afterColon {
+				n++ // a key without a colon has an implicit value
+			}
+			inValue, afterColon = false, false
+		case strings.ContainsRune(":]}\n\r\u0085\u2028\u2029", c):
+			inValue, afterColon = false, afterColon || c == ':'
 		case !inValue && c > ' ':
 			n, inValue = n+1, true
 		}

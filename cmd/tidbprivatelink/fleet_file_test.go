@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -141,6 +142,32 @@ func TestFleetRefusals(t *testing.T) {
 		}
 		if strings.Contains(r.log, "main.") {
 			t.Errorf("it names a type of Go:\n%s", r.log)
+		}
+	}
+}
+
+func TestValueLimit(t *testing.T) {
+	t.Parallel()
+	const entry = `{"endpoint": "a", "cluster": "1", "nodeGroup": "2", "subscription": "s", "resourceGroup": "g", "subnet": "v/s", "ip": "10.0.0.4", ` +
+		`"nic": "n", "message": "m", "maxReplacements": 1, "tags": {"a": "1", "b": "2", "c": "3", "d": "4", "e": "5"}},`
+	if n := countValues([]byte(entry)); n*maxFleet > maxFleetValues {
+		t.Errorf("an entry with all fields counts as %d values, so the largest fleet would be rejected", n)
+	}
+	var nodes func(*yaml.Node) int
+	nodes = func(node *yaml.Node) int {
+		n := 1
+		for _, child := range node.Content {
+			n += nodes(child)
+		}
+		return n
+	}
+	for _, text := range []string{"{a,b,c,d,}", "[{},{},[]]", "- a\u0085- b\u2028- c\r- d\n", "-\n-\n-\n", "a: b\nc: d\n"} {
+		root, err := parseDocument([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := countValues([]byte(text)), nodes(root)-1; got < want {
+			t.Errorf("%q: counted %d values, want at least %d", text, got, want)
 		}
 	}
 }
