@@ -103,6 +103,10 @@ func errorForm(r *request, body []byte) error {
 			Code    string `json:"code"`
 			Message string `json:"message"`
 		} `json:"details"`
+		AdditionalInfo []struct {
+			Type string `json:"type"`
+			Info any    `json:"info"`
+		} `json:"additionalInfo"`
 	}
 	var e struct {
 		inner

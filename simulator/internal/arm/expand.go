@@ -22,7 +22,7 @@ func expandReferences(resource []byte, paths string, find finder) []byte {
 	return kernel.Encode(value)
 }
 
-// below follows a path from a value, which may be a reference itself.
+// below expands the references along a path. The starting value can itself be a reference.
 func (find finder) below(value any, path []string) any {
 	switch node := value.(type) {
 	case []any:
@@ -42,8 +42,8 @@ func (find finder) below(value any, path []string) any {
 	return value
 }
 
-// referred returns the resource that a reference names, or the element of a resource's list, and
-// any other object as it is.
+// referred resolves a reference to a resource or to an element of a resource's list. It returns
+// other objects unchanged.
 func (find finder) referred(node map[string]any) map[string]any {
 	id, _ := node["id"].(string)
 	words := strings.Split(id, "/")
@@ -66,7 +66,7 @@ func (find finder) referred(node map[string]any) map[string]any {
 	return node
 }
 
-// decoded returns the value of a JSON text that the simulator has encoded, or nil.
+// decoded decodes JSON that the simulator produced. It returns nil if there is none.
 func decoded(text []byte) (value any) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()

@@ -11,10 +11,10 @@ func (t *Type) Blank() Resource {
 	return t.blank()
 }
 
-// Ignores reports whether a Same of the definition's own takes two resources for the same.
+// Ignores reports whether the type has a custom Same function that treats both resources as equal.
 func (t *Type) Ignores(old, next Resource) bool { return t.ownSame && t.same(nil, old, next) }
 
-// Apply changes old to what next defines. It reports whether the definition has an Apply of its own.
+// Apply updates old from next. It reports whether the type has a custom Apply function.
 func (t *Type) Apply(old, next Resource) bool {
 	t.apply(nil, old, next)
 	return t.ownApply

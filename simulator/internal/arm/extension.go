@@ -7,11 +7,11 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// An extension resource belongs to a scope: a subscription, a resource group or a resource.
-// Its path is that of the scope, /providers/, its type and its name. The call's ID, Key and
-// Type are then those of the scope.
+// An extension resource belongs to a scope: a subscription, a resource group or a resource. Its
+// path is {scope}/providers/{type}/{name}. For such a path, Call.ID, Call.Key and Call.Type
+// describe the scope.
 
-// cutExtension cuts the extension resource off a path, if it names one.
+// cutExtension removes the extension resource from a path, if it has one, and returns the rest.
 func (c *Call) cutExtension(path string) string {
 	whole := strings.TrimSuffix(path, "/")
 	last := max(strings.LastIndexByte(whole, '/'), 0)
@@ -53,8 +53,8 @@ func (c *Call) Within() (Handler, *Provider) {
 	return handle, c.by
 }
 
-// extensionRoute finds the handler of a call on an extension resource or on a collection of
-// them. known reports whether the scope is simulated, unless it is a subscription.
+// extensionRoute finds the handler for an extension resource or its collection. known reports
+// whether the scope is simulated. It is ignored if the scope is a subscription.
 func (c *Call) extensionRoute(known bool) (string, Handler) {
 	id, t := &c.ID, c.extension
 	c.by = t.Provider
@@ -70,10 +70,10 @@ func (c *Call) extensionRoute(known bool) (string, Handler) {
 	return cmp.Or(t.ShownAs, t.Full), table[c.Req.Method]
 }
 
-// isAboutSubscription reports whether the path names the subscription alone.
+// isAboutSubscription reports whether the path is a subscription ID.
 func (c *Call) isAboutSubscription() bool { return c.ID.Group == "" && len(c.ID.Types) == 0 }
 
-// Scope is what an extension resource belongs to.
+// Scope is the subscription, resource group or resource that an extension resource belongs to.
 type Scope struct {
 	ID, Spelled string // Spelled is the ID as in the request
 	Tags        *map[string]string

@@ -14,8 +14,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/traffic"
 )
 
-// notSettings are the fields, by type, that no PUT changes by itself in a resource that exists:
-// what the cloud sets, what it refuses to change, and what follows from another field.
+// notSettings lists, by type, the fields that an update cannot set directly. They are set by Azure,
+// are immutable, or are derived from other fields.
 var notSettings = map[string][]string{
 	"loadBalancers":                          {"holding", "managed"},
 	"loadBalancers/backendAddressPools":      {"managed"},
@@ -35,8 +35,8 @@ var notSettings = map[string][]string{
 	"privateDnsZones":                        {"lingering", "records"},
 }
 
-// A definition that lists fields by hand in Same or Apply must not forget one: a PUT that changes
-// only that field would be answered with 200 and change nothing.
+// TestNoSettingIsForgotten checks that custom Same and Apply functions cover every field.
+// Otherwise, a PUT that changes only the missing field would return 200 and have no effect.
 func TestNoSettingIsForgotten(t *testing.T) {
 	t.Parallel()
 	for _, provider := range []*arm.Provider{network.Provider, publicip.Provider, traffic.Provider, privatedns.Provider, storage.Provider} {
@@ -52,7 +52,7 @@ func TestNoSettingIsForgotten(t *testing.T) {
 				}
 				old, next := kind.Blank(), kind.Blank()
 				for _, other := range all {
-					if f := field(old, other); f.Kind() == reflect.Pointer { // Apply may go through it
+					if f := field(old, other); f.Kind() == reflect.Pointer { // Apply can dereference it
 						f.Set(reflect.New(f.Type().Elem()))
 						field(next, other).Set(f)
 					}
@@ -69,7 +69,7 @@ func TestNoSettingIsForgotten(t *testing.T) {
 	}
 }
 
-// same compares pointers themselves: they lead to other resources.
+// same compares pointers by address, because they point to other resources.
 func same(a, b reflect.Value) bool {
 	if a.Kind() == reflect.Pointer {
 		return a.Pointer() == b.Pointer()
@@ -77,7 +77,7 @@ func same(a, b reflect.Value) bool {
 	return reflect.DeepEqual(a.Interface(), b.Interface())
 }
 
-// settings returns the paths of all fields besides the identity that all resources have.
+// settings returns the index paths of all fields except the common metadata.
 func settings(t reflect.Type, above []int) (paths [][]int) {
 	for i := range t.NumField() {
 		f, path := t.Field(i), append(slices.Clone(above), i)
@@ -98,7 +98,7 @@ func field(r arm.Resource, path []int) reflect.Value {
 	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem()
 }
 
-// fill gives a value to what has none.
+// fill sets a field to a nonzero value.
 func fill(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:

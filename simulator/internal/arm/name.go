@@ -66,15 +66,14 @@ func ValidName(name string) bool {
 	return true
 }
 
-// longestGroup is the most characters that the name of a resource group may have
-// (documented).
+// longestGroup is the maximum length of a resource group name, in characters (documented).
 const longestGroup = 90
 
 // ValidGroupName applies ARM's rule for the names of groups.
 func ValidGroupName(name string) bool { return name != "" && groupNameFault(name) == "" }
 
-// groupNameFault returns what is wrong with the name of a group that is not empty, or "". It has up
-// to 90 letters and digits of any script, '-', '_', '.', '(' and ')', the last not a '.'
+// groupNameFault returns why a nonempty resource group name is invalid, or "". A name can have up
+// to 90 Unicode letters, digits and the characters -_.() and must not end with a period
 // (documented).
 func groupNameFault(name string) string {
 	about := func(fault string) string { return "The provided resource group name '" + name + "' " + fault }

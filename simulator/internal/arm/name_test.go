@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The rules for names, at the edges of every range of characters.
+// TestNames includes the boundaries of each range of allowed characters.
 func TestNames(t *testing.T) {
 	t.Parallel()
 	a := strings.Repeat

@@ -43,6 +43,7 @@ func (s *State) NewOperation(now time.Time, name, subscription, key string, take
 	s.Operations[op.ID] = op
 	op.end = kernel.Event{At: op.Due, Do: func(at time.Time) { s.Complete(at, op) }}
 	s.Push(&op.end)
+	s.Latest = op
 	return op
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// listOperations lists what roles can allow on the simulated types of a namespace. The form is
-// described; the texts for people are the simulator's own.
+// listOperations lists the actions that roles can grant on the simulated types of a namespace. The
+// format is described, but the display texts differ from Azure's.
 func (c *Call) listOperations(about []string) kernel.Reply {
 	namespace := c.State.spelled(about[0])
 	operations := map[string]any{}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"encoding/json"
+	"reflect"
 	"strings"
 	"time"
 
@@ -44,24 +45,34 @@ func Below(parent Resource, t *Type, name string, at time.Time) Meta {
 
 // DecodeBody decodes the request's body and compares it with its description.
 func (c *Call) DecodeBody(into any) *Error {
+	t := cmp.Or(c.extension, c.Type)
+	if t == nil {
+		return c.DecodeOwn("resourceGroups", c.Req.Body, into)
+	}
 	err := DecodeText(c.Req.Body, into)
 	if err != nil && !json.Valid(c.Req.Body) {
 		return err
 	}
-	return cmp.Or(c.checkBody(), err)
+	normalized, fault := t.bodies[c.Req.Method].Normalize(c.Version, c.Req.Body, t.Provider.ExtraMembers)
+	if fault != nil {
+		return c.errShape(t.Provider, fault)
+	}
+	return c.decodeNormalized(normalized, into, err)
 }
 
-// checkBody returns an error if the body does not have its described shape.
-func (c *Call) checkBody() *Error {
-	t := cmp.Or(c.extension, c.Type)
-	if t == nil {
-		return c.CheckOwn("resourceGroups", c.Req.Body)
+// decodeNormalized replaces the decoded body with its normalized form, if it has one. Otherwise
+// it returns err, the result of decoding the original.
+func (c *Call) decodeNormalized(normalized []byte, into any, err *Error) *Error {
+	if normalized == nil || !c.State.Has(kernel.TemplateConformance) {
+		return err
 	}
-	p := t.Provider
-	fault := t.bodies[c.Req.Method].Check(c.Version, c.Req.Body, p.ExtraMembers)
+	reflect.ValueOf(into).Elem().SetZero()
+	return DecodeText(normalized, into)
+}
+
+// errShape returns the provider's error for a body that does not have its described shape.
+func (c *Call) errShape(p *Provider, fault *shape.Fault) *Error {
 	switch {
-	case fault == nil:
-		return nil
 	case fault.Kind == shape.BadReference:
 		return GatewayError(400, "LinkedInvalidPropertyId", fault.String())
 	case fault.Kind == shape.WrongValue:
@@ -81,13 +92,17 @@ var described string
 
 var ownBodies = shape.Parse(described)
 
-// CheckOwn returns an error if a text, which is valid JSON, does not have the shape of
-// the body of one of ARM's own types.
-func (c *Call) CheckOwn(typ string, text []byte) *Error {
-	if fault := ownBodies.Of(c.Req.Method, typ).Check(c.Version, text, false); fault != nil {
+// DecodeOwn is like DecodeBody for the body of one of ARM's own types.
+func (c *Call) DecodeOwn(typ string, text []byte, into any) *Error {
+	err := DecodeText(text, into)
+	if err != nil && !json.Valid(text) {
+		return err
+	}
+	normalized, fault := ownBodies.Of(c.Req.Method, typ).Normalize(c.Version, text, false)
+	if fault != nil {
 		return ErrBadContent(fault.String())
 	}
-	return nil
+	return c.decodeNormalized(normalized, into, err)
 }
 
 // DecodeText decodes a body.

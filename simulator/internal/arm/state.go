@@ -29,6 +29,9 @@ type State struct {
 	throttles     bool
 	buckets       buckets
 
+	// Latest is the operation that started last. A deployment uses it to follow its requests.
+	Latest *Operation
+
 	routeNames map[[2]string]string // by method and type, for the journal
 	shown      rendering            // the latest, for clients that poll a resource
 	call       Call                 // in progress: calls do not overlap

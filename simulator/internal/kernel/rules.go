@@ -29,7 +29,8 @@ const (
 	DeploymentsAuthorized // for each resource of the template
 	_                     // state files contain these two numbers
 	_
-	FailuresQueue // a second scripted failure for a target no longer replaces the first
+	FailuresQueue       // a second scripted failure for a target no longer replaces the first
+	TemplateConformance // templates, loosely typed values and Private Link updates behave as in Azure
 
 	endOfRules
 )

@@ -30,6 +30,8 @@ type World struct {
 	group string            // ID
 	urls  map[string]string // by header field, see Step
 	log   []string
+
+	deploying []kernel.Request // the deployments that have not ended; see watch
 }
 
 const baseURL = "https://example.com"
@@ -75,7 +77,7 @@ type Step struct {
 func (w *World) Run(t *testing.T, steps []Step) (shown any) {
 	t.Helper()
 	for _, step := range steps {
-		reply := w.send(step)
+		reply := w.send(t, step)
 		text := fmt.Sprintf("%d %s\n  %s", reply.Status, fields(reply.Header), reply.Body)
 		for _, change := range w.State.Changes {
 			text += fmt.Sprintf("\n  %s: %s -> %s", strings.TrimPrefix(change.Resource, w.group+"/providers/"), change.From, change.To)
@@ -170,7 +172,8 @@ func (w *World) expand(text string) string {
 	return strings.NewReplacer("$G", w.group, "$NET", w.group+"/providers/Microsoft.Network", "$S", strings.Split(w.group, "/")[2], "$Location", w.urls["Location"], "$Azure-Asyncoperation", w.urls["Azure-Asyncoperation"], "$Next", w.urls["Next"]).Replace(text)
 }
 
-func (w *World) send(step Step) kernel.Reply {
+func (w *World) send(t *testing.T, step Step) kernel.Reply {
+	t.Helper()
 	w.now = w.now.Add(cmp.Or(step.Wait, w.Pause))
 	method, path, _ := strings.Cut(w.expand(step.Do), " ")
 	path, query, _ := strings.Cut(path, "?")
@@ -189,13 +192,17 @@ func (w *World) send(step Step) kernel.Reply {
 	}
 	w.State.Changes = w.State.Changes[:0]
 	w.State.Settle(w.now)
+	w.checkDeployments(t)
 	if method != "GET" {
 		w.State.Revision++
 	}
-	return w.State.Answer(w.now, &kernel.Request{
+	r := &kernel.Request{
 		As: w.Owner, Method: method, BaseURL: baseURL, Path: path, Query: query,
 		IfMatch: step.IfMatch, IfNoneMatch: step.IfNoneMatch, Body: []byte(w.expand(step.Body)),
-	})
+	}
+	reply := w.State.Answer(w.now, r)
+	w.watch(t, r, reply)
+	return reply
 }
 
 // fields are the header fields that say something about the resource or the operation.

@@ -7,7 +7,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// groupAction is the type by which roles name resource groups.
+// groupAction is the resource type of resource groups in role permissions.
 const groupAction = "Microsoft.Resources/subscriptions/resourceGroups"
 
 // authorize returns an error unless the caller can write all resources of the template. Azure
@@ -41,7 +41,7 @@ func (sc *scope) may(id, typ, verb string) bool {
 	return c.Allows(id, typ, verb)
 }
 
-// errMayNot is the error of an expression that reads what the caller may not.
+// errMayNot returns the error for an expression that reads a resource without permission.
 func (sc *scope) errMayNot(id, action string) error {
 	return &readError{arm.ErrorDetail{Code: "AuthorizationFailed", Message: "The client '" + sc.principal.ClientID + "' with object id '" + sc.principal.ObjectID +
 		"' does not have authorization to perform action '" + action + "' over scope '" + id + "'."}}

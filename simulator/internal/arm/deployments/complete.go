@@ -60,22 +60,28 @@ const conditionsDelete = "2019-05-10"
 // unwanted returns what is in the group and not in the template: resources, and children with
 // a location of their own. Other children go with their parent alone (documented by type).
 func (d *deployment) unwanted(s *arm.State, g *arm.ResourceGroup) []arm.Resource {
-	kept := map[string]bool{}
-	keep := func(list []*templateResource) {
-		for _, r := range list {
-			kept[kernel.Lower(r.id())] = true
-		}
-	}
-	keep(d.template.all())
-	if d.version < conditionsDelete {
-		for _, list := range d.template.names {
-			keep(list)
-		}
-	}
+	kept := d.kept()
 	return slices.DeleteFunc(arm.SortedByKey(s.Resources), func(r arm.Resource) bool {
 		b := r.Base()
 		return b.Group != g || kept[b.Key] || b.Parent != nil && !b.Type.Tracked
 	})
+}
+
+// kept returns the keys of the resources that Complete mode does not delete.
+func (r *request) kept() map[string]bool {
+	kept := map[string]bool{}
+	keep := func(list []*templateResource) {
+		for _, resource := range list {
+			kept[kernel.Lower(resource.id())] = true
+		}
+	}
+	keep(r.template.all())
+	if r.version < conditionsDelete {
+		for _, list := range r.template.names {
+			keep(list)
+		}
+	}
+	return kept
 }
 
 // drop deletes a resource at once, and reports whether it is gone.

@@ -93,14 +93,23 @@ func (d *deployment) put(r *templateResource) *arm.ErrorDetail {
 		done.fail(400, arm.ProviderError(400, failure.Code, failure.Message).Body())
 		return &failure
 	}
+	before := sc.state.Latest
 	c, reply, _ := sc.ask("PUT", id, r.APIVersion, body)
 	if done.status = reply.Status; reply.Status >= 400 {
 		failure := detailOf(reply)
 		done.fail(reply.Status, reply.Body)
 		return &failure
 	}
-	if made := sc.state.Resources[c.Key]; made != nil && made.Base().Op != nil {
-		op := made.Base().Op
+	var op *arm.Operation
+	if made := sc.state.Resources[c.Key]; made != nil {
+		op = made.Base().Op
+	}
+	// An operation can exist without its resource, for example if the provider accepts a request
+	// and rejects it later.
+	if op == nil && sc.state.Latest != before && !sc.legacy && (sc.state.Latest.Err != nil || sc.state.Latest.Due.After(sc.now)) {
+		op = sc.state.Latest
+	}
+	if op != nil {
 		sc.state.Complete(sc.now, op)
 		done.status = 200 // of the GET that shows the end
 		if op.Err != nil {
@@ -115,7 +124,7 @@ func (st *step) failLate(err *arm.Error) *arm.ErrorDetail {
 	failure := arm.ProviderError(409, "ResourceDeploymentFailure", "The resource write operation failed to complete successfully, because it reached terminal provisioning state 'Failed'.")
 	failure.Details = []arm.ErrorDetail{{Code: err.Code, Message: err.Message}}
 	st.fail(failure.Status, append([]byte(`{"status":"Failed",`), failure.Body()[1:]...))
-	return &arm.ErrorDetail{Code: failure.Code, Message: failure.Message}
+	return &arm.ErrorDetail{Code: failure.Code, Message: failure.Message, Details: failure.Details}
 }
 
 // step is what a deployment has done, which clients see as an operation.

@@ -84,7 +84,8 @@ type outputWire struct {
 	Type  string          `json:"type"`
 	Value json.RawMessage `json:"value,omitzero"`
 
-	whole json.RawMessage // the value, also if it is secret
+	whole   json.RawMessage // the value, also if it is secret
+	unknown bool            // the value depends on a resource that does not exist yet
 }
 
 // acceptedFor is how long a deployment is Accepted before it is Running (assumed; recorded first
@@ -176,6 +177,7 @@ func putDeployment(c *arm.Call) kernel.Reply {
 	d.op = s.NewOperation(c.Now, "", c.Sub.Key, home.key(), c.State.Durations.PrivateLinkService, false)
 	d.op.Finish = func(at time.Time) {
 		if home.exists(s) {
+			d.template.scope.start()
 			d.deploy(s, at)
 		}
 	}

@@ -67,7 +67,7 @@ func TestDeployment(t *testing.T) {
 		},
 		"is not simulated": {
 			{Do: "PUT " + deployment, Body: asked(``, strings.Replace(machine, `"ip"`, ``, 1), ``), Status: 501, Has: "a resource of type 'Microsoft.Compute/virtualMachines'"},
-			{Do: "PUT " + deployment, Body: asked(``, strings.Replace(machine, `"vm"`, `"[toVM('vm')]"`, 1)+","+ip, ``), Status: 501, Has: "'toVM'"},
+			{Do: "PUT " + deployment, Body: asked(``, strings.Replace(machine, `"vm"`, `"[toVM('vm')]"`, 1)+","+ip, ``), Status: 400, Has: "The template function 'toVM' is not valid"},
 			{Do: "PUT " + deployment, Body: asked(``, machine+","+strings.Replace(ip, "null", `"[listSecrets('method')]"`, 1), ``), Status: 501, Has: "'listSecrets'"},
 		},
 	} {

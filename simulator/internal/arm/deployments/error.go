@@ -18,6 +18,11 @@ func errTemplate(what string) *arm.Error {
 
 func errNotSimulated(text string) *arm.Error { return arm.GatewayError(501, "NotSimulated", text) }
 
+// errNoTemplate is the error for a deployment with neither a template nor a link (assumed).
+func errNoTemplate() *arm.Error {
+	return arm.ErrBadContent("one of properties.template and properties.templateLink is required")
+}
+
 func errType(typ string) *arm.Error { return errTemplate("a resource of type '" + typ + "'") }
 
 // errInvalidTemplate is the error for a template with a mistake. The code and the form are

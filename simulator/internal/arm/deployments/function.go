@@ -7,7 +7,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// functionNamespace holds functions that a template defines, as func does in Bicep (documented).
+// functionNamespace contains user-defined functions. Bicep compiles func to these (documented).
 type functionNamespace struct {
 	Namespace string                      `json:"namespace"`
 	Members   map[string]declaredFunction `json:"members"`
@@ -53,8 +53,9 @@ func (sc *scope) function(name string, f declaredFunction) expression.Function {
 	}
 }
 
-// pure begins the evaluation of a function, a parameter or a variable: it refers to no resource, and
-// is known as a whole or not yet. What-if alone shows the parts that are known (recorded).
+// pure starts evaluating a function, a parameter or a variable. These cannot refer to resources,
+// and their value is either fully known or unknown. Only what-if keeps partly known values
+// (recorded).
 func (sc *scope) pure(arguments map[string]any) (end func()) {
 	static, early, outer := sc.static, sc.Early, sc.arguments
 	sc.static, sc.Early, sc.arguments = true, early && sc.Keep, arguments

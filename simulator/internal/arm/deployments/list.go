@@ -10,12 +10,12 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// listed returns what a list function is asked about: list*(name or ID, api-version). It is
-// evaluated while the template is deployed, and never for what-if (documented).
+// listed returns the resource ID and api-version that are passed to a list function. Azure
+// evaluates list functions during a deployment, but not during what-if (documented).
 func (sc *scope) listed(function string, args []any) (id, version string, err error) {
 	id, _ = at(args, 0).(string)
 	version, _ = at(args, 1).(string)
-	if sc.static || id == "" || version == "" {
+	if sc.isStatic() || id == "" || version == "" {
 		return "", "", expression.Errorf("The template function '%s' expects a resource and an api-version, in a resource or an output.", function)
 	}
 	if target := sc.template.find(id); target != nil {
@@ -27,7 +27,7 @@ func (sc *scope) listed(function string, args []any) (id, version string, err er
 	return id, version, nil
 }
 
-// listKeys returns the reply to a resource's action of that name.
+// listKeys calls the listKeys action of a resource and returns the response.
 func (sc *scope) listKeys(_ *expression.Evaluator, args []any) (any, error) {
 	id, version, err := sc.listed("listKeys", args)
 	if err != nil {
@@ -47,8 +47,8 @@ func (sc *scope) listKeys(_ *expression.Evaluator, args []any) (any, error) {
 	return expression.Decode(reply.Body)
 }
 
-// secureOutputs returns the values of a nested deployment's outputs by name, the secret ones too.
-// Bicep writes it for a module with a secure output.
+// secureOutputs returns all outputs of a nested deployment by name, including secure outputs. Bicep
+// emits a call to it for a module with a secure output.
 func (sc *scope) secureOutputs(_ *expression.Evaluator, args []any) (any, error) {
 	id, _, err := sc.listed("listOutputsWithSecureValues", args)
 	if err != nil {
@@ -63,7 +63,7 @@ func (sc *scope) secureOutputs(_ *expression.Evaluator, args []any) (any, error)
 	}
 	values := expression.NewObject()
 	for _, name := range slices.Sorted(maps.Keys(nested.outputs)) {
-		v, _ := expression.Decode(nested.outputs[name].whole) // none is null
+		v, _ := expression.Decode(nested.outputs[name].whole) // an absent value is null
 		values.Set(name, v)
 	}
 	for _, name := range slices.Sorted(maps.Keys(nested.template.outputs)) {

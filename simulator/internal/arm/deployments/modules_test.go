@@ -13,13 +13,13 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/traffic"
 )
 
-// modules is what Bicep 0.29 makes of main.bicep: bicep build main.bicep.
+// modules is the output of "bicep build main.bicep" with Bicep 0.29.
 //
 //go:embed testdata/bicep/main.json
 var modules string
 
-// TestModules deploys the modules of testdata/bicep to a subscription, again without a change, and
-// deletes what they made.
+// TestModules deploys the modules in testdata/bicep to a subscription twice, checks that nothing
+// changes, and deletes their resource group.
 func TestModules(t *testing.T) {
 	t.Parallel()
 	const main, group = "/subscriptions/$S/providers/Microsoft.Resources/deployments/main", "/subscriptions/$S/resourceGroups/spoke"

@@ -1,6 +1,7 @@
 package deployments
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -22,43 +23,49 @@ const deepest = 20
 func (r *templateResource) isDeployment() bool { return strings.EqualFold(r.Type, deploymentType) }
 func (r *templateResource) isGroup() bool      { return strings.EqualFold(r.Type, groupType) }
 
-// errNotYet is the error of a nested template that depends on what is not known before resources
-// exist. Nobody sees it.
+// errNotYet means that a nested template cannot be validated until other resources exist. It is
+// never sent to a client.
 var errNotYet = &arm.Error{}
 
-// nestedParts are the parts of a nested deployment's properties.
+// nestedParts are the evaluated properties of a nested deployment.
 type nestedParts struct {
 	mode       string
 	template   json.RawMessage
 	parameters json.RawMessage
 	later      map[string]bool // the parameters whose values are not known yet, in lower case
+	incomplete bool            // the template contains values that are not known yet
 }
 
-// parts evaluates the properties of a nested deployment. Its template is evaluated here too, unless
-// expressionEvaluationOptions says that it has a scope of its own: then it knows its parameters
-// alone (documented).
+// parts evaluates the properties of a nested deployment. With the outer evaluation scope, it also
+// evaluates the nested template. With the inner scope, which is the default in language version
+// 2.0, that template sees only its own parameters and variables (documented).
 func (r *templateResource) parts(sc *scope) (nestedParts, *arm.Error) {
 	v, _ := r.body.Find("properties")
 	properties, _ := v.(*expression.Object)
-	if _, linked := properties.Find("templateLink"); linked {
+	if link, linked := properties.Find("templateLink"); linked && (link != nil || sc.legacy) {
 		return nestedParts{}, errTemplate("a linked template")
 	}
 	options, _ := properties.Find("expressionEvaluationOptions")
 	evaluation, _ := options.(*expression.Object)
-	inner := strings.EqualFold(evaluation.Text("scope"), "inner")
+	inner := strings.EqualFold(sc.FieldText(evaluation, "scope"), "inner") ||
+		evaluation == nil && string(sc.template.header.LanguageVersion) == `"2.0"` && !sc.legacy
 	template, _ := properties.Find("template")
 	sent, _ := properties.Find("parameters")
 	parts := nestedParts{later: map[string]bool{}}
 	err := sc.In(r.loop, func() error {
-		mode, err := sc.Expand(properties.Text("mode"))
+		mode, err := sc.Expand(sc.FieldText(properties, "mode"))
 		if err != nil {
 			return err
 		}
 		parts.mode, _ = mode.(string)
 		if !inner {
+			parts.incomplete = !sc.legacy && !sc.deployed && sc.isLater(template)
 			if template, err = sc.Expand(template); err != nil {
 				return err
 			}
+		}
+		if whole, ok := sent.(string); ok && !sc.legacy {
+			return sc.parametersFrom(whole, &parts)
 		}
 		parameters, _ := sent.(*expression.Object)
 		values := expression.NewObject()
@@ -69,10 +76,7 @@ func (r *templateResource) parts(sc *scope) (nestedParts, *arm.Error) {
 				return err
 			}
 			values.Set(name, v)
-			early := sc.Early
-			sc.Early = false
-			_, err = sc.Expand(given)
-			if sc.Early = early; errors.Is(err, expression.ErrLater) {
+			if (!sc.deployed || sc.legacy) && sc.isLater(given) {
 				parts.later[kernel.Lower(name)] = true
 			}
 		}
@@ -82,47 +86,67 @@ func (r *templateResource) parts(sc *scope) (nestedParts, *arm.Error) {
 	if err != nil {
 		return parts, errResource(r.body, err)
 	}
-	if template == nil {
+	if template == nil && sc.legacy {
 		return parts, errTemplate("a linked template")
 	}
 	parts.template = kernel.Encode(template)
-	return parts, nil
+	return parts, sc.spendOnModule(parts.template)
 }
 
-// open parses the template of a nested deployment for where it goes to. Before resources exist the
-// error may be errNotYet.
+// parametersFrom evaluates parameters that are given as a single expression.
+func (sc *scope) parametersFrom(text string, parts *nestedParts) error {
+	values, err := sc.Text(text)
+	if err == nil {
+		parts.parameters = kernel.Encode(values)
+	}
+	return err
+}
+
+// isLater reports whether any part of a value is unknown until resources exist.
+func (sc *scope) isLater(v any) bool {
+	defer func(early bool) { sc.Early = early }(sc.Early)
+	sc.Early = false
+	_, err := sc.Expand(v)
+	return errors.Is(err, expression.ErrLater)
+}
+
+// open parses the template of a nested deployment and returns it with its target. It can return
+// errNotYet while the deployment is being validated.
 func (r *templateResource) open(sc *scope) (*request, place, *arm.Error) {
-	home, failure := sc.placeAt(r.home)
-	if failure != nil {
-		return nil, home, failure
+	home, unplaced := sc.placeAt(r.home)
+	if unplaced != nil && unplaced != errNotYet {
+		return nil, home, unplaced
 	}
 	parts, failure := r.parts(sc)
-	if failure != nil {
+	if failure = cmp.Or(failure, unplaced); failure != nil {
 		return nil, home, failure
 	}
 	mode := arm.Spelled(parts.mode, modes)
 	switch {
-	case mode != modes[0]: // documented: only the outermost may be Complete
-		return nil, home, errInvalidTemplate("The nested deployment '" + r.Name + "' has the mode '" + parts.mode + "'. Nested deployments support the mode 'Incremental' alone.")
+	case mode != modes[0]: // only the root deployment can be Complete (documented)
+		return nil, home, errInvalidTemplate("The nested deployment '" + r.Name + "' has the mode '" + parts.mode + "'. Nested deployments support only the mode 'Incremental'.")
 	case sc.depth() == deepest:
-		return nil, home, errTemplate("more than 20 deployments within one another")
+		return nil, home, errTemplate("more than 20 levels of nested deployments")
 	}
 	within := &scope{
 		state: sc.state, now: sc.now, principal: sc.principal, home: home, baseURL: sc.baseURL, name: r.Name, mode: mode, outer: sc,
-		parameters: newValues("parameter"), variables: newValues("variable"), static: true, asking: sc.asking, size: sc.size,
+		parameters: newValues("parameter"), variables: newValues("variable"), static: true, asking: sc.asking, tree: sc.tree, validated: r.nested,
 	}
 	if home.isSubscription() {
 		within.location = arm.NormalLocation(r.Location)
 	}
 	within.parameters.later = parts.later
 	t, failure := within.parse(parts.template, parts.parameters)
+	if failure != nil && failure.Status == 400 && parts.incomplete {
+		failure = errNotYet // the missing values may have caused the error
+	}
 	if failure != nil {
 		return nil, home, failure
 	}
 	return &request{template: t, text: parts.template, mode: mode, version: r.APIVersion, location: within.location}, home, nil
 }
 
-// depth returns how many deployments are around the scope's.
+// depth returns the number of enclosing deployments.
 func (sc *scope) depth() int {
 	n := 0
 	for outer := sc.outer; outer != nil; outer = outer.outer {
@@ -134,26 +158,48 @@ func (sc *scope) depth() int {
 // preview validates the known parts of a nested template. If none of its resources is
 // simulated, the nested deployment is marked as not simulated.
 func (r *templateResource) preview(sc *scope) *arm.Error {
-	asked, _, failure := r.open(sc)
-	switch {
-	case *sc.size > mostInAll:
+	if earlier := sc.validatedModule(r); earlier != nil {
+		r.nested = earlier
+		sc.resources += earlier.size()
+		_, failure := r.parts(sc) // finds the resources that the module refers to
 		return failure
+	}
+	missing := len(sc.missing)
+	asked, _, failure := r.open(sc)
+	switch exceeded := sc.overLimit(); {
+	case exceeded != nil:
+		return exceeded
 	case failure == errNotYet:
+		sc.opaque = sc.opaque || len(sc.missing) == missing
 	case failure == nil:
 		r.nested = asked.template
 	case failure.Status == 501:
-		r.simulated, r.why = false, failure
+		r.simulated, r.why, sc.opaque = false, failure, true
 	default:
 		return failure
 	}
 	return nil
 }
 
-// putNested carries out a nested deployment, and returns why it has failed.
+// validatedModule returns a module's template as an earlier phase parsed it, or nil. Reusing it
+// avoids validating each module again for every level of nesting above it.
+func (sc *scope) validatedModule(r *templateResource) *template {
+	if sc.validated == nil || sc.legacy {
+		return nil
+	}
+	for _, earlier := range sc.validated.named(r.id()) {
+		if earlier.nested != nil {
+			return earlier.nested
+		}
+	}
+	return nil
+}
+
+// putNested runs a nested deployment and returns its error, if any.
 func (d *deployment) putNested(r *templateResource, done *step) *arm.ErrorDetail {
 	sc := d.template.scope
-	if r.nested != nil { // it is counted again
-		*sc.size -= len(r.nested.all())
+	if r.nested != nil { // open counts its resources again
+		sc.resources -= r.nested.size()
 	}
 	asked, home, failure := r.open(sc)
 	if failure == nil {
@@ -179,7 +225,7 @@ func (d *deployment) putNested(r *templateResource, done *step) *arm.ErrorDetail
 	return &arm.ErrorDetail{Code: child.err.Code, Message: child.err.Message, Details: child.err.Details}
 }
 
-// all returns the resources with those of the nested deployments, as far as these are known.
+// all returns the resources of the template and of the nested templates that could be parsed.
 func (t *template) all() []*templateResource {
 	list := slices.Clone(t.resources)
 	for _, r := range t.resources {

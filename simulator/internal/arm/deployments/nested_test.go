@@ -11,8 +11,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/traffic"
 )
 
-// module is a nested deployment with a route table and its name as output; more are members of the
-// resource, and properties come before the template.
+// module returns a nested deployment that creates a route table and outputs its name. more has
+// additional fields of the resource, and properties has additional deployment properties.
 func module(name, more, properties, table string) string {
 	return `{"type":"Microsoft.Resources/deployments","apiVersion":"2022-09-01","name":"` + name + `",` + more + `"properties":{"mode":"Incremental",` + properties +
 		`"template":{"parameters":{"of":{"type":"string","defaultValue":"own"}},"resources":[{"type":"Microsoft.Network/routeTables","apiVersion":"2023-04-01","name":"` + table +
@@ -59,7 +59,7 @@ func TestNested(t *testing.T) {
 		"is not linked, complete or of another kind": {
 			{Do: "PUT " + deployment, Body: asked(``, `{"type":"Microsoft.Resources/deployments","apiVersion":"2022-09-01","name":"m","properties":{"mode":"Incremental","templateLink":{"uri":"https://example.com/t.json"}}}`, ``), Status: 501, Has: "Deploying a linked template is not simulated"},
 			{Do: "PUT " + deployment, Body: `{"properties":{"mode":"Incremental","templateLink":{"uri":"https://example.com/t.json"}}}`, Status: 501, Has: "Deploying a linked template is not simulated"},
-			{Do: "PUT " + deployment, Body: asked(``, strings.Replace(module("m", ``, inner, "t"), "Incremental", "Complete", 1), ``), Status: 400, Has: "support the mode 'Incremental' alone"},
+			{Do: "PUT " + deployment, Body: asked(``, strings.Replace(module("m", ``, inner, "t"), "Incremental", "Complete", 1), ``), Status: 400, Has: "support only the mode 'Incremental'"},
 			{Do: "PUT " + deployment, Body: asked(``, module("m", ``, inner, "[parameters('none')]"), ``), Status: 400, Has: "The template parameter 'none' is not found"},
 		},
 		"reads what exists, and locks what it makes": {

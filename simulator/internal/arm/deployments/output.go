@@ -3,6 +3,7 @@ package deployments
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -27,7 +28,13 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 	for _, name := range slices.Sorted(maps.Keys(t.outputs)) {
 		o := t.outputs[name]
 		wanted, value, err := o.evaluate(t.scope)
+		if err == nil {
+			err = t.scope.checkOutputType(o, value)
+		}
 		switch {
+		case errors.Is(err, expression.ErrLater) && !t.scope.deployed && !t.scope.legacy:
+			shown[camel(name)] = outputWire{unknown: true}
+			continue
 		case err != nil && t.scope.deployed:
 			failure := errDeploymentOutput(name)
 			failure.Details = []arm.ErrorDetail{failureOf("the output '"+name+"'", err)}
@@ -57,7 +64,7 @@ func (o templateOutput) evaluate(sc *scope) (wanted bool, value json.RawMessage,
 	if wanted = true; len(o.Condition) > 0 {
 		v, err := expression.Decode(o.Condition)
 		if err == nil {
-			wanted, err = sc.condition(v)
+			wanted, err = sc.outputCondition(v)
 		}
 		if err != nil || !wanted {
 			return false, nil, err
@@ -84,4 +91,14 @@ func (o templateOutput) evaluate(sc *scope) (wanted bool, value json.RawMessage,
 		return true, nil, err
 	}
 	return true, kernel.Encode(v), nil
+}
+
+// outputCondition evaluates the condition of an output. It cannot refer to a resource, but it can
+// use a module parameter that is not known yet.
+func (sc *scope) outputCondition(v any) (bool, error) {
+	if !sc.legacy {
+		defer func(static, early bool) { sc.static, sc.Early = static, early }(sc.static, sc.Early)
+		sc.static, sc.Early = true, false
+	}
+	return sc.condition(v)
 }

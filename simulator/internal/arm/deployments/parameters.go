@@ -22,10 +22,10 @@ type declaredParameter struct {
 	Default  json.RawMessage `json:"defaultValue"`
 	Allowed  json.RawMessage `json:"allowedValues"`
 	Nullable bool            `json:"nullable"`
-	MinValue *int64          `json:"minValue"`
-	MaxValue *int64          `json:"maxValue"`
-	MinLen   *int64          `json:"minLength"`
-	MaxLen   *int64          `json:"maxLength"`
+	MinValue *limit          `json:"minValue"`
+	MaxValue *limit          `json:"maxValue"`
+	MinLen   *limit          `json:"minLength"`
+	MaxLen   *limit          `json:"maxLength"`
 	// Properties and Items declare the parts of an object and of an array.
 	Properties any `json:"properties"`
 	Items      any `json:"items"`
@@ -207,10 +207,10 @@ func checkRange(template []byte, name string, p declaredParameter, v any) *arm.E
 		return nil
 	}
 	switch {
-	case least != nil && n < *least:
-		return errParameterRange(template, name, what, n, "greater", *least)
-	case most != nil && n > *most:
-		return errParameterRange(template, name, what, n, "less", *most)
+	case least != nil && n < int64(*least):
+		return errParameterRange(template, name, what, n, "greater", int64(*least))
+	case most != nil && n > int64(*most):
+		return errParameterRange(template, name, what, n, "less", int64(*most))
 	}
 	return nil
 }

@@ -15,9 +15,9 @@ type place struct {
 	id    string
 	sub   *arm.Subscription
 	group *arm.ResourceGroup // nil for a subscription, and for a group that does not exist yet
-	// planned is the group as a template that has not been deployed yet will make it, or nil.
+	// planned is the template resource that will create the group, or nil.
 	planned *templateResource
-	planner *scope // of that template
+	planner *scope // the scope of planned
 }
 
 // placeOf returns the target of a call's deployment.
@@ -28,16 +28,16 @@ func placeOf(c *arm.Call) place {
 	return place{id: "/subscriptions/" + c.Sub.ID, sub: c.Sub}
 }
 
-// isSubscription reports whether the place is no resource group.
+// isSubscription reports whether the target is a subscription.
 func (p place) isSubscription() bool { return p.group == nil && p.planned == nil }
 
-// key is that of the place, for operations.
+// key returns the lowercase ID.
 func (p place) key() string { return kernel.Lower(p.id) }
 
-// exists reports whether the place is still there.
+// exists reports whether the target has not been deleted.
 func (p place) exists(s *arm.State) bool { return p.group == nil || s.Groups[p.group.Key] == p.group }
 
-// list returns the deployments by name in lower case.
+// list returns the target's deployments by lowercase name.
 func (p place) list() map[string]*deployment {
 	kept := &p.sub.Deployments
 	if p.group != nil {
@@ -51,7 +51,7 @@ func (p place) list() map[string]*deployment {
 	return list
 }
 
-// deploymentID returns the ID of a deployment there.
+// deploymentID returns the ID of a deployment to the target.
 func (p place) deploymentID(name string) string {
 	return p.id + "/providers/" + deploymentType + "/" + name
 }
@@ -63,7 +63,7 @@ func (p place) show(sc *scope) (any, error) {
 	}
 	out := expression.NewObject("id", p.id, "name", p.planned.Name, "type", groupType, "location", arm.NormalLocation(p.planned.Location))
 	defer func(early bool) { p.planner.Early = early }(p.planner.Early)
-	p.planner.Early = false // its tags are known as a whole, or not yet
+	p.planner.Early = false // partly known tags must return ErrLater
 	body, err := p.planned.expanded(p.planner)
 	if err != nil {
 		return nil, err
@@ -77,8 +77,8 @@ func (p place) show(sc *scope) (any, error) {
 	return out, nil
 }
 
-// placeAt returns the target with this ID. It can be a resource group that an enclosing
-// template creates, or be in another subscription in which the caller has a role.
+// placeAt returns the target with this ID. It can be a resource group that the deployment
+// creates, or be in another subscription in which the caller has a role.
 func (sc *scope) placeAt(id string) (place, *arm.Error) {
 	parsed, ok := resourceid.Parse(id)
 	if !ok || parsed.Namespace != "" {
@@ -97,6 +97,15 @@ func (sc *scope) placeAt(id string) (place, *arm.Error) {
 		p.id = p.group.ID
 		return p, nil
 	}
+	if !sc.deployed && !sc.legacy {
+		group, planned := sc.planned[p.key()]
+		if !planned { // a module that is validated later can still create the group
+			sc.missing = append(sc.missing, p)
+			return p, errNotYet
+		}
+		p.planned, p.planner = group.planned, group.planner
+		return p, nil
+	}
 	for outer := sc; outer != nil && !sc.deployed; outer = outer.outer {
 		for _, r := range outer.template.resources {
 			if r.isGroup() && strings.EqualFold(r.id(), id) {
@@ -108,8 +117,8 @@ func (sc *scope) placeAt(id string) (place, *arm.Error) {
 	return p, arm.ErrGroupNotFound(parsed.Group)
 }
 
-// subscriptionOf returns the subscription that a resource is in, or the deployment's if there is no
-// such one.
+// subscriptionOf returns the subscription in a resource ID. If that subscription does not exist, it
+// returns the deployment's subscription.
 func (sc *scope) subscriptionOf(id string) *arm.Subscription {
 	key, _, _ := strings.Cut(strings.TrimPrefix(kernel.Lower(id), "/subscriptions/"), "/")
 	return cmp.Or(sc.state.Subscriptions[key], sc.home.sub)

@@ -3,6 +3,7 @@ package deployments
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ func (e *readError) Error() string { return e.detail.Message }
 // reference(name or ID, [api-version], ['Full']) (documented). The api-version of a resource of
 // the template is its own unless another is given.
 func (sc *scope) reference(_ *expression.Evaluator, args []any) (any, error) {
-	if sc.static {
+	if sc.isStatic() {
 		return nil, expression.Errorf("The template function 'reference' is not expected at this location. Please see https://aka.ms/arm-template-expressions for usage details.")
 	}
 	var texts [3]string
@@ -44,8 +45,11 @@ func (sc *scope) references(_ *expression.Evaluator, args []any) (any, error) {
 	name, _ := at(args, 0).(string)
 	mode, _ := at(args, 1).(string)
 	loop := sc.template.named(name)
-	if sc.static || loop == nil {
+	if sc.isStatic() || loop == nil {
 		return nil, expression.Errorf("The template function 'references' expects the symbolic name of a resource collection, in a resource or an output.")
+	}
+	if err := sc.budget.Spend(len(loop), 0); err != nil && !sc.legacy {
+		return nil, err
 	}
 	sc.refs = append(sc.refs, loop...)
 	list := []any{}
@@ -84,7 +88,9 @@ func (sc *scope) refer(target *templateResource, name, version string, full bool
 		return target.nested.foreseen()
 	}
 	v, err := sc.properties(id, version, full)
-	if missing := (*readError)(nil); sc.asking && errors.As(err, &missing) {
+	var missing *readError
+	var unsimulated *expression.NotSimulatedError
+	if sc.asking && (errors.As(err, &missing) || errors.As(err, &unsimulated) && !sc.legacy) {
 		return nil, expression.ErrLater
 	}
 	return v, err
@@ -92,11 +98,25 @@ func (sc *scope) refer(target *templateResource, name, version string, full bool
 
 // foreseen returns what is known of a nested deployment before it is carried out: its outputs.
 func (t *template) foreseen() (any, error) {
+	if t.prediction != nil {
+		return t.prediction, nil
+	}
+	sc := t.scope
+	defer func(early bool) { sc.Early = early }(sc.Early)
+	sc.Early = sc.Early && sc.legacy // an output is either known as a whole or unknown
 	outputs, failure := t.evaluateOutputs()
 	if failure != nil {
 		return nil, expression.ErrLater
 	}
 	v, err := expression.Decode(kernel.Encode(outputs))
+	if known, ok := v.(*expression.Object); ok && !sc.legacy {
+		for _, name := range slices.Sorted(maps.Keys(outputs)) {
+			if outputs[name].unknown {
+				known.Set(name, expression.Unknown{})
+			}
+		}
+		t.prediction = expression.NewObject("outputs", known)
+	}
 	return expression.NewObject("outputs", v), err
 }
 

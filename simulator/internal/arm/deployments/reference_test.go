@@ -11,7 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 )
 
-// What the expressions of modules read beyond their own resources.
+// TestWhatModulesRead covers expressions that read something outside their own module.
 func TestWhatModulesRead(t *testing.T) {
 	t.Parallel()
 	const (
@@ -86,7 +86,7 @@ func TestWhatModulesRead(t *testing.T) {
 			armtest.Step{Do: "PUT " + deployment, Body: body(function, ``, `my.name()`), Status: 400, Has: "The number of arguments is 0"},
 			armtest.Step{Do: "PUT " + deployment, Body: body(function, ``, `my.loop()`), Status: 501, Has: "levels"}),
 		"no loops within loops without end": {
-			{Do: "PUT " + deployment, Body: `{"properties":{"mode":"Incremental","template":` + many + `}}`, Status: 501, Has: "more than 20000 resources"},
+			{Do: "PUT " + deployment, Body: `{"properties":{"mode":"Incremental","template":` + many + `}}`, Status: 501, Has: "in all is not simulated"},
 		},
 	})
 }

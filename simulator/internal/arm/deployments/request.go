@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/deployments/expression"
 )
 
 // request is the body of a deployment or of a validation.
@@ -40,11 +41,7 @@ func readAsked(c *arm.Call, asking bool) (*request, *arm.Error) {
 			Debug      *debugWire      `json:"debugSetting"`
 		} `json:"properties"`
 	}
-	text := strictJSON(c.Req.Body)
-	if err := arm.DecodeText(text, &body); err != nil {
-		return nil, err
-	}
-	if err := c.CheckOwn("deployments", text); err != nil {
+	if err := c.DecodeOwn("deployments", expression.StrictJSON(c.Req.Body), &body); err != nil {
 		return nil, err
 	}
 	p := body.Properties
@@ -55,7 +52,7 @@ func readAsked(c *arm.Call, asking bool) (*request, *arm.Error) {
 	home := placeOf(c)
 	switch location := arm.NormalLocation(body.Location); {
 	case home.isSubscription() && mode == complete:
-		return nil, errInvalidTemplate("Deployments to a subscription support the mode 'Incremental' alone.") // documented; the text is assumed
+		return nil, errInvalidTemplate("Deployments to a subscription support only the mode 'Incremental'.") // documented; the text is assumed
 	case home.isSubscription() && location == "":
 		return nil, arm.ErrLocationRequired()
 	case !home.isSubscription():
@@ -63,16 +60,19 @@ func readAsked(c *arm.Call, asking bool) (*request, *arm.Error) {
 	default:
 		body.Location = location
 	}
-	if p.Link != nil {
+	if !isAbsent(p.Link) {
 		return nil, errTemplate("a linked template")
 	}
 	sc := newScope(c, mode)
 	sc.asking, sc.location = asking, body.Location
 	t, err := sc.parse(p.Template, p.Parameters)
+	if err == nil {
+		err = sc.missingGroup()
+	}
 	switch err {
 	case nil:
 	case errNotYet:
-		return nil, errTemplate("a template that depends on a secret for what it makes")
+		return nil, errTemplate("a template that depends on a secret for the resources that it creates")
 	default:
 		return nil, hide(c.State, err)
 	}

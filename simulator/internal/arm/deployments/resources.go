@@ -133,23 +133,33 @@ func sentResources(section json.RawMessage) ([]sentResource, *arm.Error) {
 
 // add adds a resource to the template: each iteration of its loop, with what is nested in it.
 func (t *template) add(sent sentResource, parent *templateResource) *arm.Error {
+	if !t.scope.legacy {
+		var failure *arm.Error
+		if sent, failure = sent.normalized(parent != nil); failure != nil {
+			return failure
+		}
+	}
 	v, _ := sent.body.Get("copy")
 	loop, ok := v.(*expression.Object)
 	if !ok || parent != nil {
 		return t.addOne(sent, parent, nil)
 	}
-	times, _ := loop.Get("count")
+	loopName, err := t.scope.LoopName(loop)
+	if err != nil {
+		return errResource(sent.body, err)
+	}
+	times, _ := t.scope.Field(loop, "count")
 	count, err := t.scope.Count(times)
 	if err != nil {
 		return errResource(sent.body, err)
 	}
-	for _, name := range []string{loop.Text("name"), sent.symbol} { // others may name a loop that makes nothing
+	for _, name := range []string{loopName, sent.symbol} { // others may name a loop that makes nothing
 		if key := kernel.Lower(name); t.names[key] == nil {
 			t.names[key] = []*templateResource{}
 		}
 	}
 	for i := range count {
-		if failure := t.addOne(sent, parent, &expression.Loop{Name: loop.Text("name"), Index: i}); failure != nil {
+		if failure := t.addOne(sent, parent, &expression.Loop{Name: loopName, Index: i}); failure != nil {
 			return failure
 		}
 	}
@@ -158,6 +168,11 @@ func (t *template) add(sent sentResource, parent *templateResource) *arm.Error {
 
 // addOne adds a resource or one iteration of it.
 func (t *template) addOne(sent sentResource, parent *templateResource, loop *expression.Loop) *arm.Error {
+	if !t.scope.legacy { // a resource costs time even if its condition is false
+		if failure := t.count(); failure != nil {
+			return failure
+		}
+	}
 	r := &templateResource{loop: loop}
 	if parent != nil && loop == nil {
 		r.loop = parent.loop
@@ -184,7 +199,7 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 	if err != nil && left && !errors.Is(err, expression.ErrLater) {
 		// Azure does not evaluate what a condition leaves out.
 		t.names[kernel.Lower(sent.symbol)] = []*templateResource{}
-		return nil
+		return t.scope.overLimit()
 	}
 	if err != nil {
 		return errResource(sent.body, err)
@@ -194,13 +209,19 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 	}
 	t.scope.publish(sent.body, r.Name, "name")
 	t.scope.publish(sent.body, r.Location, "location")
-	if parent != nil { // types and names go on where the parent's end (documented)
+	relative := parent != nil && (t.scope.legacy || !r.hasFullType())
+	if relative { // types and names go on where the parent's end (documented)
 		r.Type, r.Name = parent.Type+"/"+r.Type, parent.Name+"/"+r.Name
 	}
-	if r.home = t.scope.homeOf(first); parent != nil {
+	if r.home = t.scope.homeOf(first); relative {
 		r.home = parent.home
 	}
-	r.fill(sent, parent != nil)
+	if !t.scope.legacy && !sent.ofExtension() {
+		if failure := t.checkIdentity(r); failure != nil {
+			return failure
+		}
+	}
+	r.fill(sent, t.scope.legacy)
 	var failure *arm.Error
 	if r.simulated, failure = t.scope.simulates(r); failure != nil {
 		return failure
@@ -226,12 +247,13 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 }
 
 // fill sets the body, which is what was sent if nothing in it is of the template.
-func (r *templateResource) fill(sent sentResource, nested bool) {
+func (r *templateResource) fill(sent sentResource, legacy bool) {
 	if r.isDeployment() {
 		r.body = sent.body
 		return
 	}
-	plain := !nested && !bytes.Contains(sent.raw, []byte(`"[`)) && !bytes.Contains(sent.raw, []byte(`"copy"`))
+	plain := sent.raw != nil && !bytes.Contains(sent.raw, []byte(`"[`)) && !bytes.Contains(sent.raw, []byte(`"copy"`))
+	plain = plain && (legacy || !bytes.Contains(bytes.ToLower(sent.raw), []byte(`"copy"`)))
 	for _, name := range ofTemplate {
 		_, found := sent.body.Get(name)
 		plain = plain && !found
@@ -246,6 +268,9 @@ func (r *templateResource) fill(sent sentResource, nested bool) {
 // expanded returns the body of the request that creates the resource.
 func (r *templateResource) expanded(sc *scope) (json.RawMessage, error) {
 	if r.raw != nil {
+		if err := sc.budget.Spend(1, len(r.raw)); err != nil && !sc.legacy {
+			return nil, err
+		}
 		return r.raw, nil
 	}
 	var v any
@@ -300,13 +325,17 @@ func (sc *scope) condition(v any) (bool, error) {
 // enter files a resource under the names that others may use for it: its symbolic name, its name,
 // its type with its name, or its ID; and that of its loop for all of it (documented).
 func (t *template) enter(r *templateResource, sent sentResource, wanted bool) *arm.Error {
-	if len(t.resources) == mostResources {
+	if len(t.resources) == mostResources && (wanted || t.scope.legacy) {
 		return errInvalidTemplate("The number of template resources limit exceeded. Limit: '" + strconv.Itoa(mostResources) + "'. Please see https://aka.ms/arm-template/#resources for usage details.")
 	}
 	if wanted {
 		t.resources = append(t.resources, r)
-		if *t.scope.size++; *t.scope.size > mostInAll {
-			return errTemplate("more than " + strconv.Itoa(mostInAll) + " resources with those of nested deployments")
+		if t.scope.legacy {
+			if failure := t.count(); failure != nil {
+				return failure
+			}
+		} else if r.isGroup() {
+			t.scope.planned[kernel.Lower(r.id())] = place{planned: r, planner: t.scope}
 		}
 	}
 	names := []string{r.Name, strings.TrimPrefix(r.id(), "/"), r.Type + "/" + r.Name, r.path()}
@@ -332,6 +361,13 @@ func (t *template) enter(r *templateResource, sent sentResource, wanted bool) *a
 		}
 	}
 	return nil
+}
+
+// count counts a resource against the limit for the whole deployment.
+func (t *template) count() *arm.Error {
+	t.counted++
+	t.scope.resources++
+	return t.scope.overLimit()
 }
 
 // named returns the resources that a dependency names; nil if it names nothing.

@@ -12,6 +12,7 @@ import (
 // scope is what the expressions of one deployment know.
 type scope struct {
 	*expression.Evaluator
+	*tree
 	state     *arm.State
 	now       time.Time
 	principal *entra.Application
@@ -19,10 +20,10 @@ type scope struct {
 	baseURL   string
 	name      string // of the deployment
 	mode      string
-	location  string // of a deployment to a subscription
-	size      *int   // resources so far, with those of the deployments around and within it
-	outer     *scope // of the deployment around it, or nil
-	asking    bool   // what if: resources that exist can be read, and nothing is written
+	location  string    // of a deployment to a subscription
+	outer     *scope    // of the deployment around it, or nil
+	validated *template // the same nested template as an earlier phase parsed it, or nil
+	asking    bool      // what if: resources that exist can be read, and nothing is written
 
 	parameters, variables values
 	secrets               []string                     // the first texts of secure parameters
@@ -39,11 +40,11 @@ type scope struct {
 func newScope(c *arm.Call, mode string) *scope {
 	return &scope{
 		state: c.State, now: c.Now, principal: c.Principal, home: placeOf(c), baseURL: c.Req.BaseURL, name: c.ID.Names[0], mode: mode,
-		parameters: newValues("parameter"), variables: newValues("variable"), static: true, size: new(int),
+		parameters: newValues("parameter"), variables: newValues("variable"), static: true, tree: newTree(c),
 	}
 }
 
-// begin starts a phase of the deployment, with bounds of its own.
+// begin starts a phase of the deployment.
 func (sc *scope) begin() {
 	text := func(of *values) expression.Function {
 		return func(e *expression.Evaluator, args []any) (any, error) {
@@ -59,7 +60,7 @@ func (sc *scope) begin() {
 		"parameters": text(&sc.parameters), "variables": text(&sc.variables),
 		"resourcegroup":               sc.resourceGroup,
 		"subscription":                object("subscription", sc.subscription),
-		"tenant":                      object("tenant", func() any { return expression.NewObject("tenantId", sc.state.Entra.TenantID) }),
+		"tenant":                      object("tenant", sc.tenant),
 		"environment":                 object("environment", func() any { return environment() }),
 		"deployment":                  object("deployment", sc.self),
 		"resourceid":                  sc.resourceID,
@@ -74,7 +75,22 @@ func (sc *scope) begin() {
 		"utcnow":                      sc.utcNow,
 		"newguid":                     object("newGuid", func() any { return sc.state.IDs.GUID() }),
 	}}
+	if sc.Legacy = sc.legacy; !sc.legacy {
+		sc.Budget, sc.Host["pickzones"] = &sc.budget, pickZones
+	}
 	sc.defineFunctions()
+}
+
+// isStatic reports whether the current expression is one that cannot refer to a resource.
+func (sc *scope) isStatic() bool { return sc.static || sc.Counting }
+
+// tenant returns the documented properties of the tenant.
+func (sc *scope) tenant() any {
+	id := sc.state.Entra.TenantID
+	if sc.legacy {
+		return expression.NewObject("tenantId", id)
+	}
+	return expression.NewObject("countryCode", "US", "displayName", "Default Directory", "id", "/tenants/"+id, "tenantId", id)
 }
 
 // resourceGroup returns the group, which a deployment to a subscription does not have (documented).
@@ -98,7 +114,7 @@ func (sc *scope) utcNow(_ *expression.Evaluator, args []any) (any, error) {
 	if !ok || !sc.parameters.evaluating() {
 		return nil, expression.Errorf("The template function 'utcNow' is not expected at this location. Please see https://aka.ms/arm-functions for usage details.")
 	}
-	return expression.FormatTime(sc.now, form), nil
+	return sc.FormatTime(sc.now, form)
 }
 
 // object returns a function without arguments.
@@ -181,13 +197,13 @@ func (sc *scope) setVariables(variables *expression.Object) error {
 	for _, name := range variables.Names() {
 		v, _ := variables.Get(name)
 		loops, ok := v.([]any)
-		if name != "copy" || !ok {
+		if !sc.SameName(name, "copy") || !ok {
 			sc.variables.raw[kernel.Lower(name)] = v
 			continue
 		}
 		for _, v := range loops {
 			loop, _ := v.(*expression.Object)
-			name := loop.Text("name")
+			name := sc.FieldText(loop, "name")
 			if name == "" {
 				return expression.Errorf("The template variable 'copy' has a loop without a name.")
 			}
@@ -232,10 +248,15 @@ func (sc *scope) subscription() any {
 	return out
 }
 
-// self is the deployment as far as it is known, without its template and its parameters.
+// self is the deployment as far as it is known, without its parameters. Of its template it has
+// only the header.
 func (sc *scope) self() any {
 	properties := expression.NewObject("mode", sc.mode, "provisioningState", "Accepted")
 	properties.Set("templateLink", expression.NewObject("id", "", "uri", "")) // of a linked template
+	if !sc.legacy {
+		header, _ := expression.Decode(kernel.Encode(sc.template.header))
+		properties.Set("template", header)
+	}
 	out := expression.NewObject("name", sc.name, "properties", properties)
 	if sc.home.isSubscription() { // documented
 		out.Set("location", sc.location)

@@ -28,8 +28,8 @@ func TestScope(t *testing.T) {
 		"reference('rt', '2023-04-01', 'full').apiVersion":                               `"2023-04-01"`,
 	} {
 		world().Run(t, []armtest.Step{
-			{Do: "PUT " + deployment, Body: sent(`{"resources":[`+table("rt", ``)+`],"outputs":{"o":{"type":"object","value":"[`+text+`]"}}}`, ``), Status: 201},
-			{Do: "GET " + deployment, Status: 200, Wait: ended, Has: `"o":{"type":"Object","value":` + want + `}`},
+			{Do: "PUT " + deployment, Body: sent(`{"resources":[`+table("rt", ``)+`],"outputs":{"o":{"type":"array","value":"[createArray(`+text+`)]"}}}`, ``), Status: 201},
+			{Do: "GET " + deployment, Status: 200, Wait: ended, Has: `"o":{"type":"Array","value":[` + want + `]}`},
 		})
 	}
 }

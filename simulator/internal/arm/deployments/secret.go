@@ -8,13 +8,13 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// isSecure reports whether the value of a parameter or an output is secret: one that is declared
-// secure is never shown (documented), and one that is named as a secret is kept out of the journal.
+// isSecure reports whether a parameter or an output is secret. Azure never shows values with a
+// secure type (documented). The simulator also redacts values whose name suggests a secret.
 func isSecure(name, typ string) bool {
 	return strings.HasPrefix(kernel.Lower(typ), "secure") || kernel.TellsSecret(name)
 }
 
-// mostPublished bounds the secure texts that are looked for in names.
+// mostPublished limits the number of secrets that publish searches for.
 const mostPublished = 1000
 
 // learnDeclared records the parts of a value that its declaration marks as secret.
@@ -40,7 +40,7 @@ func (sc *scope) learnDeclared(name string, d declaredParameter, v any) {
 	}
 }
 
-// declaration returns that of a property or an element.
+// declaration decodes the type declaration of a property or an array element.
 func declaration(v any) declaredParameter {
 	members, _ := v.(map[string]any)
 	typ, _ := members["type"].(string)
@@ -48,8 +48,8 @@ func declaration(v any) declaredParameter {
 	return declaredParameter{Type: typ, Ref: ref, Properties: members["properties"], Items: members["items"]}
 }
 
-// learn remembers the texts in the value of a secure parameter, which the template may write
-// anywhere.
+// learn records each string in a secret value, so that it is redacted wherever the template copies
+// it.
 func (sc *scope) learn(v any) {
 	switch v := v.(type) {
 	case string:
@@ -82,7 +82,7 @@ func (sc *scope) publish(body *expression.Object, shown, member string) {
 	}
 }
 
-// hide takes secrets out of the texts of an error, which may quote what a template evaluates to.
+// hide redacts secrets in the messages of an error, which can quote evaluated values.
 func hide(s *arm.State, err *arm.Error) *arm.Error {
 	if err == nil {
 		return nil

@@ -20,9 +20,22 @@ type template struct {
 	names      map[string][]*templateResource // by what others call them, in lower case
 	parameters map[string]parameterWire       // as they are shown; nil if it has no section of them
 	outputs    map[string]templateOutput
+	header     templateHeader
+	counted    int                // its part of tree.resources
+	prediction *expression.Object // the result of foreseen, or nil
+}
+
+// templateHeader is the part of a template that describes the template itself.
+type templateHeader struct {
+	Schema          json.RawMessage `json:"$schema,omitzero"`
+	LanguageVersion json.RawMessage `json:"languageVersion,omitzero"`
+	ContentVersion  json.RawMessage `json:"contentVersion,omitzero"`
+	APIProfile      json.RawMessage `json:"apiProfile,omitzero"`
+	Metadata        json.RawMessage `json:"metadata,omitzero"`
 }
 
 type templateRequest struct {
+	templateHeader
 	Parameters  map[string]declaredParameter `json:"parameters"`
 	Definitions map[string]declaredParameter `json:"definitions"`
 	Variables   json.RawMessage              `json:"variables"`
@@ -35,17 +48,22 @@ type templateRequest struct {
 // error for mistakes and for parts that are not simulated.
 func (sc *scope) parse(text, parameters json.RawMessage) (*template, *arm.Error) {
 	var body templateRequest
-	if len(text) == 0 {
-		return nil, errTemplate("a linked template")
+	if isAbsent(text) {
+		return nil, errNoTemplate()
 	}
 	if err := kernel.Decode(text, &body); err != nil {
 		return nil, arm.ErrBadContent("properties.template: " + err.Error())
+	}
+	if !sc.legacy {
+		if failure := checkSections(text, &body); failure != nil {
+			return nil, failure
+		}
 	}
 	sent, failure := sentResources(body.Resources)
 	if failure != nil {
 		return nil, failure
 	}
-	t := &template{scope: sc, names: map[string][]*templateResource{}, outputs: body.Outputs}
+	t := &template{scope: sc, names: map[string][]*templateResource{}, outputs: body.Outputs, header: body.templateHeader}
 	sc.template, sc.definitions = t, body.Definitions
 	_ = kernel.Decode(body.Functions, &sc.functions) // what is no list defines none
 	sc.begin()
@@ -58,6 +76,11 @@ func (sc *scope) parse(text, parameters json.RawMessage) (*template, *arm.Error)
 	}
 	if t.parameters, failure = t.scope.setParameters(text, body.Parameters, parameters); failure != nil {
 		return nil, failure
+	}
+	if !sc.legacy {
+		if failure := sc.checkVariables(); failure != nil {
+			return nil, failure
+		}
 	}
 	for _, one := range sent {
 		if failure := t.add(one, nil); failure != nil {
@@ -90,7 +113,7 @@ func (t *template) nothing() *arm.Error {
 func (t *template) rehearse() *arm.Error {
 	sc := t.scope
 	sc.static, sc.Early = false, true
-	for _, r := range t.resources {
+	for _, r := range t.dependenciesFirst() {
 		if !r.simulated {
 			continue
 		}
@@ -155,6 +178,9 @@ func (t *template) resolve() *arm.Error {
 		}
 		if edges > mostDependencies {
 			return errTemplate("a template with more than " + strconv.Itoa(mostDependencies) + " dependencies")
+		}
+		if failure := t.scope.spend(len(r.needs), 0); failure != nil {
+			return failure
 		}
 		r.refs = slices.DeleteFunc(r.refs, func(other *templateResource) bool { return !wanted[other] || needed[other] })
 	}

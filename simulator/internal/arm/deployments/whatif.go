@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/deployments/expression"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// change is what a deployment would do to a resource (recorded; Delete and Unsupported are
-// described). Without FullResourcePayloads it has neither Before nor After.
+// change is the predicted change to a resource (recorded; the types Delete and Unsupported are
+// described). The result format ResourceIdOnly omits Before, After and Delta.
 type change struct {
 	ID     string           `json:"resourceId"`
 	Type   string           `json:"changeType"`
@@ -24,8 +25,8 @@ type change struct {
 	Delta  []propertyChange `json:"delta,omitzero"`
 }
 
-// propertyChange is what changes in a resource. An array has its elements as children, by their
-// place (described).
+// propertyChange is the predicted change to a property. The children of an array are the changes
+// to its elements, by index (described).
 type propertyChange struct {
 	Path     string           `json:"path"`
 	Type     string           `json:"propertyChangeType"`
@@ -34,8 +35,8 @@ type propertyChange struct {
 	Children []propertyChange `json:"children,omitzero"`
 }
 
-// whatIf answers POST deployments/{name}/whatIf: with a job whose result is what a deployment would
-// change (recorded). A template that Azure refuses is refused at once (assumed).
+// whatIf handles POST deployments/{name}/whatIf. It starts a job whose result lists the predicted
+// changes (recorded). An invalid template is rejected immediately (assumed).
 func whatIf(c *arm.Call) kernel.Reply {
 	asked, failure := readAsked(c, true)
 	if failure != nil {
@@ -48,10 +49,14 @@ func whatIf(c *arm.Call) kernel.Reply {
 			} `json:"whatIfSettings"`
 		} `json:"properties"`
 	}
-	if err := arm.DecodeText(strictJSON(c.Req.Body), &body); err != nil {
+	if err := arm.DecodeText(expression.StrictJSON(c.Req.Body), &body); err != nil {
 		return c.Fail(err)
 	}
-	list := asked.template.changes()
+	asked.template.scope.start()
+	list := netEffect(asked.template.changes())
+	if failure := asked.template.scope.overLimit(); failure != nil {
+		return c.Fail(failure)
+	}
 	home := placeOf(c)
 	if home.group != nil {
 		list = append(list, asked.others(home.group, list)...)
@@ -75,7 +80,7 @@ func whatIf(c *arm.Call) kernel.Reply {
 	return c.Job(arm.WhatIf, op)
 }
 
-// changes returns what would change by the resources of the template and of those within it.
+// changes returns the predicted changes of the template and its modules, in deployment order.
 func (t *template) changes() []change {
 	var list []change
 	for _, r := range t.resources {
@@ -85,7 +90,7 @@ func (t *template) changes() []change {
 		case r.nested != nil:
 			list = append(list, r.nested.changes()...)
 		case r.isDeployment():
-			list = append(list, change{ID: r.id(), Type: "Unsupported", Reason: "The nested deployment depends on what is not known before it begins."})
+			list = append(list, change{ID: r.id(), Type: "Unsupported", Reason: "The nested deployment depends on values that are not known until the deployment runs."})
 		default:
 			list = append(list, t.scope.change(r))
 		}
@@ -93,8 +98,8 @@ func (t *template) changes() []change {
 	return list
 }
 
-// change compares a resource with what is there. Its body is compared as the provider would read
-// it, with all defaults, if the provider takes it.
+// change compares a template resource with the existing resource. If the provider accepts the
+// body, the comparison includes the provider's defaults.
 func (sc *scope) change(r *templateResource) change {
 	out := change{ID: r.id(), Type: "Create"}
 	body, err := r.expanded(sc)
@@ -108,13 +113,13 @@ func (sc *scope) change(r *templateResource) change {
 			delete(out.After, name)
 		}
 	}
-	said := func(resource map[string]any) map[string]any {
+	identified := func(resource map[string]any) map[string]any {
 		if resource != nil {
 			resource["id"], resource["name"], resource["type"], resource["apiVersion"] = out.ID, r.Name, r.Type, r.APIVersion
 		}
 		return resource
 	}
-	said(out.After)
+	identified(out.After)
 	if r.Location != "" {
 		out.After["location"] = arm.NormalLocation(r.Location)
 	}
@@ -127,9 +132,9 @@ func (sc *scope) change(r *templateResource) change {
 	before, after, failure := c.Preview()
 	switch {
 	case after != nil && failure == nil:
-		out.Before, out.After = said(c.Type.Writable(before)), said(c.Type.Writable(after))
+		out.Before, out.After = identified(c.Type.Writable(before)), identified(c.Type.Writable(after))
 	case before != nil:
-		out.Before = said(c.Type.Writable(before))
+		out.Before = identified(c.Type.Writable(before))
 		out.After, _ = overlay(out.Before, out.After).(map[string]any)
 	default:
 		_ = json.Unmarshal(reply.Body, &out.Before)
@@ -137,17 +142,22 @@ func (sc *scope) change(r *templateResource) change {
 			delete(out.Before, "properties") // it has no settings
 			delete(out.After, "properties")
 		}
-		out.Before = said(out.Before)
+		out.Before = identified(out.Before)
 		out.After, _ = overlay(out.Before, out.After).(map[string]any)
 	}
-	if out.Delta = compare("", out.Before, out.After); len(out.Delta) == 0 {
-		out.Type, out.Delta = "NoChange", []propertyChange{}
-	}
+	out.setDelta()
 	return out
 }
 
-// overlay returns before with the members of after, at all depths. Elements of lists are matched by
-// their place.
+// setDelta compares Before and After, and changes the type to NoChange if they are equal.
+func (c *change) setDelta() {
+	if c.Delta = compare("", c.Before, c.After); len(c.Delta) == 0 {
+		c.Type, c.Delta = "NoChange", []propertyChange{}
+	}
+}
+
+// overlay returns a deep copy of before with the properties of after applied. Array elements are
+// matched by index.
 func overlay(before, after any) any {
 	switch next := after.(type) {
 	case map[string]any:
@@ -177,10 +187,11 @@ func overlay(before, after any) any {
 	return after
 }
 
-// compare returns what differs between two objects.
+// compare returns the differences between two objects.
 func compare(path string, before, after map[string]any) []propertyChange {
 	var list []propertyChange
-	all := maps.Clone(before)
+	all := map[string]any{}
+	maps.Copy(all, before)
 	maps.Copy(all, after)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		list = append(list, differ(strings.TrimPrefix(path+"."+name, "."), before[name], after[name])...)
@@ -188,7 +199,7 @@ func compare(path string, before, after map[string]any) []propertyChange {
 	return list
 }
 
-// differ compares two values of a member.
+// differ returns the differences between two values of a property.
 func differ(path string, before, after any) []propertyChange {
 	old, isObject := before.(map[string]any)
 	next, stays := after.(map[string]any)
@@ -224,13 +235,17 @@ func at(list []any, i int) any {
 // are ignored (recorded), or deleted in Complete mode (described).
 func (r *request) others(g *arm.ResourceGroup, known []change) []change {
 	var list []change
+	inTemplate, kept := map[string]bool{}, r.kept()
+	for _, c := range known {
+		inTemplate[kernel.Lower(c.ID)] = true
+	}
 	for _, other := range g.Resources() {
 		b := other.Base()
-		if slices.ContainsFunc(known, func(c change) bool { return kernel.Lower(c.ID) == b.Key }) {
+		if inTemplate[b.Key] {
 			continue
 		}
 		shown := map[string]any{"id": b.ID, "name": b.Name, "type": b.Type.Full, "location": b.Location}
-		if r.mode == complete {
+		if r.mode == complete && !kept[b.Key] {
 			list = append(list, change{ID: b.ID, Type: "Delete", Before: shown})
 			continue
 		}

@@ -17,7 +17,7 @@ var _ = Roles.Add(&arm.Type{
 	All:  arm.GetOnly(listDefinitions),
 })
 
-// permissionWire has data actions, too, which are shown and allow nothing.
+// permissionWire is a permission in a role definition. Data actions are returned but grant nothing.
 type permissionWire struct {
 	entra.Permission
 	DataActions    []string `json:"dataActions"`
@@ -41,7 +41,7 @@ type definitionWire struct {
 // inception is the creation time of Azure's built-in roles (recorded).
 var inception = time.Date(2015, 2, 2, 21, 55, 9, 880642300, time.UTC)
 
-// showDefinition has the order of Azure's replies (recorded).
+// showDefinition returns a role definition with its fields in Azure's order (recorded).
 func showDefinition(c *arm.Call, r entra.AzureRole) definitionWire {
 	guid := c.State.Roles.NameOf(r)
 	w := definitionWire{ID: definitionID(c, guid), Type: "Microsoft.Authorization/roleDefinitions", Name: guid}
@@ -95,7 +95,7 @@ func listDefinitions(c *arm.Call) kernel.Reply {
 	return c.ReplyList(list)
 }
 
-// putDefinition defines a role (described). The texts of its errors are assumed.
+// putDefinition creates or updates a custom role (described). The error messages are assumed.
 func putDefinition(c *arm.Call) kernel.Reply {
 	var body definitionWire
 	if err := c.DecodeBody(&body); err != nil {
@@ -125,7 +125,7 @@ func putDefinition(c *arm.Call) kernel.Reply {
 	return c.Reply(201, showDefinition(c, d.Role))
 }
 
-// deleteDefinition removes a role that a request has defined, unless someone has it (documented).
+// deleteDefinition deletes a custom role, unless the role is assigned (documented).
 func deleteDefinition(c *arm.Call) kernel.Reply {
 	d := c.State.Roles.Definition(kernel.Lower(c.Extending))
 	if d == nil {

@@ -26,7 +26,7 @@ var _ = Locks.Add(&arm.Type{
 	All: arm.GetOnly(listLocks),
 })
 
-// lockWire has the order of Azure's replies (recorded).
+// lockWire is the JSON of a lock, with its fields in Azure's order (recorded).
 type lockWire struct {
 	Properties lock.Settings `json:"properties"`
 	ID         string        `json:"id"`
@@ -38,7 +38,7 @@ func showLock(l *lock.Lock) lockWire {
 	return lockWire{l.Settings, l.ID, "Microsoft.Authorization/locks", l.Name}
 }
 
-// putLock answers with 201 for a new lock and with 200 for another (recorded).
+// putLock returns 201 for a new lock and 200 for an existing lock (recorded).
 func putLock(c *arm.Call) kernel.Reply {
 	var body struct {
 		Properties lock.Settings `json:"properties"`
@@ -70,7 +70,7 @@ func getLock(c *arm.Call) kernel.Reply {
 	return c.Fail(arm.GatewayError(404, "LockNotFound", "The lock '"+c.Extending+"' could not be found.")) // the text is assumed
 }
 
-// deleteLock answers with 200 (recorded), or 204 if there is no such lock (described).
+// deleteLock returns 200 (recorded), or 204 if the lock does not exist (described).
 func deleteLock(c *arm.Call) kernel.Reply {
 	if _, err := c.Scope(); err != nil {
 		return c.Fail(err)
@@ -81,8 +81,8 @@ func deleteLock(c *arm.Call) kernel.Reply {
 	return c.Empty(204, 0).Reply
 }
 
-// listLocks lists the locks on the scope, above it and below it; with the filter atScope()
-// it leaves out those below (documented by a client).
+// listLocks lists the locks on the scope, its parents and its children. The filter atScope() omits
+// the children's locks (documented by a client).
 func listLocks(c *arm.Call) kernel.Reply {
 	if _, err := c.Scope(); err != nil {
 		return c.Fail(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/traffic"
 )
 
-// TestLockedDeployment: a deployment meets the locks of the resources that it writes.
+// TestLockedDeployment checks that locks also block the writes of a deployment.
 func TestLockedDeployment(t *testing.T) {
 	t.Parallel()
 	const groups, template = "Microsoft.Network/applicationSecurityGroups/", `{"$schema":"https://schema.management.azure.com/schemas/2019-04-01/deploymentTemplate.json#","contentVersion":"1.0.0.0",
@@ -23,8 +23,8 @@ func TestLockedDeployment(t *testing.T) {
 	})
 }
 
-// TestLocksEndWithTheirScope: what is created again under the name of a locked resource is not
-// locked.
+// TestLocksEndWithTheirScope checks that a re-created resource does not inherit the locks of the
+// deleted resource.
 func TestLocksEndWithTheirScope(t *testing.T) {
 	t.Parallel()
 	const group, locks = "Microsoft.Network/applicationSecurityGroups/a", "/providers/Microsoft.Authorization/locks"

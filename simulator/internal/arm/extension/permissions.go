@@ -17,6 +17,6 @@ var _ = Permissions.Add(&arm.Type{Path: "permissions", All: arm.GetOnly(func(c *
 	if _, err := c.Scope(); err != nil {
 		return c.Fail(err)
 	}
-	granted, _ := c.State.Entra.PermissionOf(c.Principal.Roles[c.Sub.Key]) // the call has passed with it
+	granted, _ := c.State.Entra.PermissionOf(c.Principal.Roles[c.Sub.Key]) // the request was authorized, so the role exists
 	return c.ReplyList([]any{granted})
 })})

@@ -12,8 +12,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// Roles is the part of Microsoft.Authorization that assigns and defines roles. Its older
-// api-versions show the same as the newer ones (assumed).
+// Roles is the part of Microsoft.Authorization that assigns and defines roles. All api-versions
+// return the same fields (assumed).
 var Roles = &arm.Provider{
 	Namespace: "Microsoft.Authorization", Extends: true, Deploys: true,
 	Versions: []string{"2015-07-01", "2017-10-01-preview", "2018-01-01-preview", "2018-07-01", "2018-09-01-preview", "2020-03-01-preview", "2020-04-01-preview", "2020-08-01-preview", "2020-10-01-preview", "2022-04-01", "2022-05-01-preview"},
@@ -37,7 +37,7 @@ type assignmentWire struct {
 	Name string `json:"name"`
 }
 
-// showAssignment has the order of Azure's replies (recorded).
+// showAssignment returns a role assignment with its fields in Azure's order (recorded).
 func showAssignment(a *role.Assignment) assignmentWire {
 	w := assignmentWire{ID: a.Scope + "/providers/Microsoft.Authorization/roleAssignments/" + a.Name, Type: "Microsoft.Authorization/roleAssignments", Name: a.Name}
 	w.Properties.Settings, w.Properties.Changes, w.Properties.Description = a.Settings, a.Changes, a.Description
@@ -45,9 +45,9 @@ func showAssignment(a *role.Assignment) assignmentWire {
 	return w
 }
 
-// putAssignment answers with 201 for a new assignment (recorded) and with 200 for another
-// (described). The errors are reported by users. The principal may be any, since the simulator
-// knows no people and groups.
+// putAssignment returns 201 for a new assignment (recorded) and 200 for an existing assignment
+// (described). The errors are reported by users. Any principal is accepted, because the simulator
+// has no users or groups.
 func putAssignment(c *arm.Call) kernel.Reply {
 	scope, err := c.Scope()
 	if err != nil {
@@ -89,7 +89,7 @@ func putAssignment(c *arm.Call) kernel.Reply {
 	return c.Reply(status, w)
 }
 
-// changed returns the changes after one by the caller; before is nil for what is new.
+// changed returns the audit fields after a write by the caller. before is nil for a new object.
 func changed(c *arm.Call, before *role.Changes) role.Changes {
 	by := c.Principal.ObjectID
 	if before == nil {
@@ -110,7 +110,7 @@ func getAssignment(c *arm.Call) kernel.Reply {
 	return c.Fail(arm.GatewayError(404, "RoleAssignmentNotFound", "The role assignment '"+c.Extending+"' is not found.")) // reported
 }
 
-// deleteAssignment answers with what it removes, or with 204 (described).
+// deleteAssignment returns the deleted assignment, or 204 if it does not exist (described).
 func deleteAssignment(c *arm.Call) kernel.Reply {
 	if _, err := c.Scope(); err != nil {
 		return c.Fail(err)
@@ -123,8 +123,8 @@ func deleteAssignment(c *arm.Call) kernel.Reply {
 	return c.Reply(200, showAssignment(a))
 }
 
-// assignments returns those that hold in the scope, and those below it. The roles that
-// applications have without a request for it are among them.
+// assignments returns the assignments that apply to the scope or to its children. They include the
+// roles that were given to applications during setup.
 func assignments(c *arm.Call, below bool) []*role.Assignment {
 	var list []*role.Assignment
 	for _, id := range slices.Sorted(maps.Keys(c.State.Entra.Principals)) {
@@ -138,7 +138,7 @@ func assignments(c *arm.Call, below bool) []*role.Assignment {
 	return append(list, c.State.Roles.Around(c.Key, below)...)
 }
 
-// listAssignments knows the filters atScope(), principalId eq and assignedTo (described).
+// listAssignments supports the filters atScope(), principalId eq and assignedTo (described).
 func listAssignments(c *arm.Call) kernel.Reply {
 	if _, err := c.Scope(); err != nil {
 		return c.Fail(err)

@@ -19,7 +19,7 @@ const (
 	reader      = `/acdd72a7-3385-48ef-bd42-f606fba81ae7`
 )
 
-// TestAssignments: assignments by request have Azure's errors, and end with their scope.
+// TestAssignments checks the errors of role assignments and their deletion with their scope.
 func TestAssignments(t *testing.T) {
 	t.Parallel()
 	assign := func(principal string) string {
@@ -47,7 +47,8 @@ func TestAssignments(t *testing.T) {
 	})
 }
 
-// TestDefinitions: roles that requests define can be assigned, and stay while someone has them.
+// TestDefinitions checks that a custom role can be assigned and cannot be deleted while it is
+// assigned.
 func TestDefinitions(t *testing.T) {
 	t.Parallel()
 	role := func(name string) string {
@@ -73,7 +74,7 @@ func TestDefinitions(t *testing.T) {
 	})
 }
 
-// TestDeployedAssignment: templates assign roles, and find the assignments when they deploy again.
+// TestDeployedAssignment checks that a template can assign a role and can be deployed again.
 func TestDeployedAssignment(t *testing.T) {
 	t.Parallel()
 	const template = `{"$schema":"https://schema.management.azure.com/schemas/2019-04-01/deploymentTemplate.json#","contentVersion":"1.0.0.0","resources":[
@@ -91,7 +92,8 @@ func TestDeployedAssignment(t *testing.T) {
 	})
 }
 
-// TestAssignedRoleAllows: a role holds in the scope of its assignment and below it.
+// TestAssignedRoleAllows checks that a role applies to the scope of its assignment and its
+// children.
 func TestAssignedRoleAllows(t *testing.T) {
 	t.Parallel()
 	w := armtest.New(traffic.Provider)

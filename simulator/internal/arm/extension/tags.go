@@ -6,13 +6,13 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// Tags is Microsoft.Resources/tags: the tags of a subscription, a resource group or a
-// resource as a resource of their own (described). It answers at once, as in its older
-// api-versions (assumed for the others).
+// Tags is Microsoft.Resources/tags, which exposes the tags of a subscription, a resource group or a
+// resource as a separate resource (described). Writes are synchronous, as in the older api-versions
+// (assumed for the others).
 var Tags = &arm.Provider{Namespace: "Microsoft.Resources", Extends: true}
 
 var _ = Tags.Add(&arm.Type{
-	Path: "tags/default", Traits: arm.Traits{ShownAs: "Microsoft.Resources/tags", OfTopLevel: true}, // those of children are not simulated
+	Path: "tags/default", Traits: arm.Traits{ShownAs: "Microsoft.Resources/tags", OfTopLevel: true}, // tags of child resources are not simulated
 	All: map[string]arm.Handler{"GET": getTags, "PUT": putTags, "PATCH": putTags, "DELETE": deleteTags},
 })
 
@@ -24,8 +24,7 @@ func getTags(c *arm.Call) kernel.Reply {
 	return c.Reply(200, tag.Of(scope.ID, *scope.Tags))
 }
 
-// putTags answers PUT, which replaces the tags, and PATCH, whose body names an
-// operation.
+// putTags handles PUT, which replaces the tags, and PATCH, whose body specifies an operation.
 func putTags(c *arm.Call) kernel.Reply {
 	var body struct {
 		Operation  string         `json:"operation"`

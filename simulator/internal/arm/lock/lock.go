@@ -29,7 +29,7 @@ func PossibleLevels() []Level { return []Level{CanNotDelete, ReadOnly} }
 // that scope inherit it (documented).
 type Lock struct {
 	ID, Name string
-	Scope    string // the ID of what is locked, as the request for the lock spelled it
+	Scope    string // the ID of the locked scope, spelled as in the request
 	Settings
 }
 
@@ -45,7 +45,7 @@ type Owner struct {
 	ApplicationID string `json:"applicationId"`
 }
 
-// The most characters of a name and of notes (documented).
+// The maximum lengths of a name and of notes, in characters (documented).
 const (
 	longestName  = 260
 	longestNotes = 512
@@ -69,8 +69,7 @@ func New(scope, name string, settings Settings) (l *Lock, fault string) {
 	return &Lock{scope + "/providers/Microsoft.Authorization/locks/" + name, name, scope, settings}, ""
 }
 
-// Set holds locks by the scope and then by the name, both in lower case. The zero value is an
-// empty set.
+// Set stores locks by lowercase scope and then by lowercase name. The zero value is an empty set.
 type Set struct{ scopes map[string]map[string]*Lock }
 
 // Find returns a lock, or nil.

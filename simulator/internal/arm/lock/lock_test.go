@@ -9,7 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/lock"
 )
 
-// TestRefusing: each row is a request and the scopes that refuse it.
+// TestRefusing lists requests and the scopes whose locks block them.
 func TestRefusing(t *testing.T) {
 	t.Parallel()
 	var locks lock.Set
@@ -42,13 +42,13 @@ func TestRefusing(t *testing.T) {
 	}
 }
 
-// TestNew: what a lock cannot be.
+// TestNew checks that invalid locks are rejected.
 func TestNew(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		name     string
 		settings lock.Settings
-		want     string // part of the fault
+		want     string // part of the error message
 	}{
 		{"keep", lock.Settings{Level: "readonly"}, ""},
 		{"keep", lock.Settings{Level: "Frozen"}, `"Frozen" is not one of`},

@@ -31,13 +31,12 @@ const (
 // Connection is a private endpoint connection: it joins a private endpoint with its target. The
 // endpoint shows it at once, the target after the endpoint is provisioned.
 type Connection struct {
-	name, ID, typ  string
-	Endpoint       *PrivateEndpoint
-	To             LinkTarget // nil once the target's side has removed the connection
-	Target         string     // resource ID or alias, as the request spelled it
-	Manual         bool
-	GroupIDs       []string
-	requestMessage string
+	name, ID, typ string
+	Endpoint      *PrivateEndpoint
+	To            LinkTarget // nil once the target's side has removed the connection
+	Target        string     // resource ID or alias, as the request spelled it
+	Manual        bool
+	GroupIDs      []string
 
 	Status, Description, Actions string
 
@@ -108,8 +107,8 @@ func (conn *Connection) stateWire() connectionStateWire {
 
 // wire returns the connection as the endpoint shows it. In the first reply a manual one is pending
 // with the description "Awaiting Approval", which it does not have later (recorded).
-func (conn *Connection) wire(v arm.View) *arm.Envelope {
-	p := &connectionProperties{arm.StateWire{ProvisioningState: "Succeeded"}, conn.Target, conn.GroupIDs, conn.requestMessage, conn.stateWire()}
+func (conn *Connection) wire(requestMessage string, v arm.View) *arm.Envelope {
+	p := &connectionProperties{arm.StateWire{ProvisioningState: "Succeeded"}, conn.Target, conn.GroupIDs, requestMessage, conn.stateWire()}
 	switch {
 	case v.Created && (conn.Manual || conn.Status == Pending):
 		p.State.Status, p.State.Description = Pending, "Awaiting Approval"
@@ -135,7 +134,7 @@ func connect(c *arm.Call, pe *PrivateEndpoint, body connectionBody, manual bool)
 	p := body.Properties
 	conn := &Connection{
 		name: body.Name, Endpoint: pe, Target: p.Service, Manual: manual,
-		requestMessage: p.RequestMessage, Actions: "None", TargetName: pe.Name + "." + pe.GUID,
+		Actions: "None", TargetName: pe.Name + "." + pe.GUID,
 	}
 	list := "privateLinkServiceConnections"
 	if manual {

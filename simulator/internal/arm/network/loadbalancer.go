@@ -132,6 +132,6 @@ func (lb *loadBalancer) ErrInUse(by []arm.User) *arm.Error {
 
 // PartWith returns the ID of the frontend with a public address.
 func (lb *loadBalancer) PartWith(ip *publicip.Address) string {
-	i := slices.IndexFunc(lb.frontends, func(f *frontend) bool { return f.public == ip })
+	i := slices.IndexFunc(lb.frontends, func(f *frontend) bool { return f.public != nil && f.public.Key == ip.Key })
 	return lb.frontends[i].id
 }

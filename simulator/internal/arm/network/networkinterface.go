@@ -165,7 +165,7 @@ func (n *networkInterface) references() []arm.Resource {
 
 // PartWith returns the ID of the IP configuration with a public address.
 func (n *networkInterface) PartWith(ip *publicip.Address) string {
-	i := slices.IndexFunc(n.configs, func(config ipConfiguration) bool { return config.public == ip })
+	i := slices.IndexFunc(n.configs, func(config ipConfiguration) bool { return config.public != nil && config.public.Key == ip.Key })
 	return n.configs[i].id
 }
 

@@ -8,17 +8,18 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// portMapping is the port of the frontend at which an inbound NAT rule leads to one address of a
+// portMapping is the frontend port that an inbound NAT rule forwards to one address in a backend
 // pool (recorded).
 type portMapping struct {
 	Rule     string `json:"inboundNatRuleName"`
-	Protocol any    `json:"protocol,omitzero"` // shown where mappings are asked for
+	Protocol any    `json:"protocol,omitzero"` // only in the response of listPortMappings
 	Frontend int    `json:"frontendPort"`
 	Backend  int    `json:"backendPort"`
 }
 
-// portMappings returns the ports that lead to the pool's address with this place in it: each rule
-// gives the addresses its frontend ports in turn (recorded for one address, documented for more).
+// portMappings returns the ports that forward to the pool address with this index. Each rule
+// assigns its frontend ports to the addresses in order (recorded for one address, documented for
+// more).
 func (child *balancerChild) portMappings(place int) []portMapping {
 	var list []portMapping
 	for _, rule := range arm.PartsOf[*balancerChild](child.Parent) {
@@ -37,8 +38,8 @@ func (child *balancerChild) portMappings(place int) []portMapping {
 
 var _ = Provider.Add(&arm.Type{Path: "loadBalancers/backendAddressPools/queryInboundNatRulePortMapping", All: map[string]arm.Handler{"POST": listPortMappings}, Partial: true})
 
-// listPortMappings answers for an address or the IP configuration of an interface in the pool. The
-// reply comes at once (recorded).
+// listPortMappings returns the port mappings of an IP address or IP configuration in the pool. The
+// request is synchronous (recorded).
 func listPortMappings(c *arm.Call) kernel.Reply {
 	pool, _ := c.State.Resources[kernel.Lower(c.Key[:strings.LastIndexByte(c.Key, '/')])].(*balancerChild)
 	if pool == nil || pool.Type != backendAddressPools.Type {

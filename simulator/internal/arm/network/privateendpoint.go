@@ -18,6 +18,7 @@ type PrivateEndpoint struct {
 	nic            *networkInterface
 	customNIC      string
 	Connection     *Connection
+	requestMessage string // of the connection
 	configs        []endpointConfig
 	securityGroups []*traffic.ApplicationGroup
 }
@@ -58,10 +59,11 @@ var privateEndpoints = arm.Declare(Provider, arm.Definition[PrivateEndpoint, pri
 	Takes:    func(d *kernel.Durations) time.Duration { return d.PrivateEndpoint }, Wait: 10 * time.Second,
 	Define: definePrivateEndpoint,
 	Same: func(old, next *PrivateEndpoint) bool {
-		return slices.Equal(old.configs, next.configs) && slices.Equal(old.securityGroups, next.securityGroups)
+		return old.requestMessage == next.requestMessage && slices.Equal(old.configs, next.configs) && slices.Equal(old.securityGroups, next.securityGroups)
 	},
 	Apply: func(_ *arm.Call, old, next *PrivateEndpoint) {
 		old.holding, old.configs, old.securityGroups, old.nic.configs = next.holding, next.configs, next.securityGroups, next.nic.configs
+		old.requestMessage = next.requestMessage
 	},
 	References: func(pe *PrivateEndpoint) []arm.Resource { return arm.AsResources(pe.securityGroups) },
 	Methods:    map[string]arm.Handler{"DELETE": deletePrivateEndpoint},
@@ -74,7 +76,7 @@ func showPrivateEndpoint(_ *arm.State, pe *PrivateEndpoint, p *privateEndpointPr
 	if pe.Connection.Manual {
 		list = &p.Manual
 	}
-	*list = append(*list, pe.Connection.wire(v))
+	*list = append(*list, pe.Connection.wire(pe.requestMessage, v))
 	p.CustomNIC, p.Subnet, p.SecurityGroups = pe.customNIC, arm.Ref{ID: pe.Subnet.ID}, arm.RefsTo(pe.securityGroups)
 	p.IPConfigurations = []*arm.Envelope{}
 	for _, config := range pe.configs {

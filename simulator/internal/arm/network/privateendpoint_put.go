@@ -30,7 +30,7 @@ type connectionBody struct {
 	} `json:"properties"`
 }
 
-// definePrivateEndpoint defines a private endpoint. Its subnet, connection and NIC never
+// definePrivateEndpoint defines a private endpoint. Its subnet, target and NIC never
 // change.
 func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpointBody, old *PrivateEndpoint) *arm.Error {
 	request, manual, err := onlyConnection(body, pe.ID)
@@ -38,6 +38,7 @@ func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpoi
 		return err
 	}
 	p := body.Properties
+	pe.requestMessage = request.Properties.RequestMessage
 	if old != nil {
 		err = pe.keep(c, old, p.Subnet.ID, p.CustomNIC, request, manual)
 	} else {
@@ -114,6 +115,11 @@ func (pe *PrivateEndpoint) keep(c *arm.Call, old *PrivateEndpoint, subnetID, cus
 	}
 	conn := old.Connection
 	if manual != conn.Manual || kernel.Lower(request.Properties.Service) != kernel.Lower(conn.Target) || request.Name != conn.name {
+		return errConnectionChanged(old.ID, conn.ID)
+	}
+	if !c.State.Has(kernel.TemplateConformance) {
+		pe.requestMessage = old.requestMessage
+	} else if groups := request.Properties.GroupIDs; len(groups) > 0 && !slices.EqualFunc(groups, conn.GroupIDs, strings.EqualFold) {
 		return errConnectionChanged(old.ID, conn.ID)
 	}
 	unnamed := customNIC == "" && (old.customNIC == "" || c.Version < customInterfaces)

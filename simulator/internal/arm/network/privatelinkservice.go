@@ -55,9 +55,10 @@ func (s *serviceSettings) equal(other *serviceSettings) bool {
 func sameList(a, b []string) bool { return (a == nil) == (b == nil) && slices.Equal(a, b) }
 
 type serviceConfig struct {
-	name   string
-	subnet *subnet
-	static string // the address that the request asked for, or ""
+	name    string
+	subnet  *subnet
+	static  string // the address that the request asked for, or ""
+	primary bool
 }
 
 type serviceProperties struct {
@@ -117,13 +118,13 @@ func showService(_ *arm.State, pls *PrivateLinkService, p *serviceProperties, v 
 		p.Frontends = append(p.Frontends, arm.Ref{ID: id})
 	}
 	p.IPConfigurations = []*arm.Envelope{}
-	for i, config := range pls.configs {
+	for _, config := range pls.configs {
 		method := "Dynamic"
 		if config.static != "" {
 			method = "Static"
 		}
 		p.IPConfigurations = append(p.IPConfigurations, arm.ShowPart(pls, "ipConfigurations", config.name, &serviceConfigProperties{
-			arm.StateWire{ProvisioningState: "Succeeded"}, config.static, method, arm.Ref{ID: config.subnet.ID}, i == 0, "IPv4",
+			arm.StateWire{ProvisioningState: "Succeeded"}, config.static, method, arm.Ref{ID: config.subnet.ID}, config.primary, "IPv4",
 		}))
 	}
 	for _, conn := range pls.Connections.Sorted() {

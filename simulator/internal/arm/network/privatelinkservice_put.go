@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
@@ -26,6 +27,7 @@ type serviceBody struct {
 				Subnet  arm.Ref `json:"subnet"`
 				Address string  `json:"privateIPAddress"`
 				Method  string  `json:"privateIPAllocationMethod"`
+				Primary any     `json:"primary"` // a boolean, except in the replay of an older request
 			} `json:"properties"`
 		} `json:"ipConfigurations"`
 	} `json:"properties"`
@@ -35,8 +37,11 @@ type serviceBody struct {
 // that one is refused; of the number that is needed they say two and three.
 const fewestSources = 2
 
-// defineService defines a private link service. Its IP configurations never change, but that the
-// address they have may become a static one. The frontends are looked up first (recorded).
+// mostSources is the maximum number of IP configurations of a service (documented).
+const mostSources = 8
+
+// defineService defines a private link service. A dynamic IP configuration keeps its address while
+// its name and subnet stay the same. The frontends are looked up first (recorded).
 func defineService(c *arm.Call, pls *PrivateLinkService, body *serviceBody, old *PrivateLinkService) *arm.Error {
 	p := body.Properties
 	switch {
@@ -68,7 +73,7 @@ func defineService(c *arm.Call, pls *PrivateLinkService, body *serviceBody, old 
 	if err := pls.configure(c, body); err != nil {
 		return err
 	}
-	if old != nil {
+	if old != nil && !c.State.Has(kernel.TemplateConformance) {
 		if !slices.EqualFunc(pls.configs, old.configs, func(next, config serviceConfig) bool {
 			return next.name == config.name && next.subnet == config.subnet &&
 				(next.static == "" || next.static == old.holding.at(old.configID(config.name), config.subnet))
@@ -78,19 +83,48 @@ func defineService(c *arm.Call, pls *PrivateLinkService, body *serviceBody, old 
 		pls.holding = old.holding
 		return nil
 	}
-	pls.nameParts(c.State)
+	var held holding
+	if old == nil {
+		pls.nameParts(c.State)
+	} else {
+		pls.ID, held = old.ID, old.holding // the request can spell the ID differently
+	}
 	var all []wanted
 	for _, config := range pls.configs {
-		all = append(all, wanted{subnet: config.subnet, address: config.static, configuration: pls.configID(config.name)})
+		w := wanted{subnet: config.subnet, address: config.static, configuration: pls.configID(config.name)}
+		if current := held.at(w.configuration, w.subnet); w.address == "" && !slices.ContainsFunc(pls.configs, func(other serviceConfig) bool { return other.static == current }) {
+			w.address = current
+		}
+		all = append(all, w)
 	}
 	var err *arm.Error
-	pls.holding, err = holding(nil).choose(all)
+	pls.holding, err = held.choose(all)
 	return err
+}
+
+// checkConfigs returns an error for too many IP configurations, a repeated name or a second
+// primary configuration (the errors are assumed).
+func (pls *PrivateLinkService) checkConfigs() *arm.Error {
+	if len(pls.configs) > mostSources {
+		return arm.ErrBadProperty("ipConfigurations", "more than "+strconv.Itoa(mostSources)+" IP configurations", pls.ID)
+	}
+	for i, config := range pls.configs {
+		for _, earlier := range pls.configs[:i] {
+			switch {
+			case strings.EqualFold(earlier.name, config.name):
+				return arm.ErrSameName(pls.ID, config.name)
+			case earlier.primary && config.primary:
+				return arm.ErrBadProperty("ipConfigurations", "more than one primary IP configuration", pls.ID)
+			}
+		}
+	}
+	return nil
 }
 
 // configure adds the IP configurations. Each needs a subnet whose private link service
 // policies are disabled.
 func (pls *PrivateLinkService) configure(c *arm.Call, body *serviceBody) *arm.Error {
+	conforms := c.State.Has(kernel.TemplateConformance)
 	for _, request := range body.Properties.IPConfigurations {
 		if !arm.ValidName(request.Name) {
 			return arm.ErrBadName(request.Name)
@@ -105,7 +139,7 @@ func (pls *PrivateLinkService) configure(c *arm.Call, body *serviceBody) *arm.Er
 		if sn.servicePolicies != "Disabled" {
 			return errSubnetPolicies(pls.ID, sn.ID)
 		}
-		config := serviceConfig{name: request.Name, subnet: sn}
+		config := serviceConfig{name: request.Name, subnet: sn, primary: conforms && request.Properties.Primary == true}
 		if strings.EqualFold(request.Properties.Method, "Static") {
 			if config.static = request.Properties.Address; config.static == "" {
 				return arm.ErrMissingProperty("privateIPAddress", pls.configID(request.Name))
@@ -113,7 +147,13 @@ func (pls *PrivateLinkService) configure(c *arm.Call, body *serviceBody) *arm.Er
 		}
 		pls.configs = append(pls.configs, config)
 	}
-	return nil
+	if !slices.ContainsFunc(pls.configs, func(config serviceConfig) bool { return config.primary }) {
+		pls.configs[0].primary = true // recorded
+	}
+	if !conforms {
+		return nil
+	}
+	return pls.checkConfigs()
 }
 
 func subscriptionsOf(w *subscriptionsWire) []string {

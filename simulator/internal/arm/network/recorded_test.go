@@ -144,7 +144,7 @@ func TestServiceAddress(t *testing.T) {
 	changed.Shows, changed.Do = map[string]string{"properties.accessMode": `"Restricted"`}, free.Do
 	again, other := service("", ""), service("", "10.0.1.8")
 	again.Status, again.Hides = 200, []string{"properties.ipConfigurations.0.properties.privateIPAddress"}
-	other.Status, other.Code = 400, "InvalidRequestFormat"
+	other.Status, other.Shows = 200, map[string]string{"properties.ipConfigurations.0.properties.privateIPAddress": `"10.0.1.8"`}
 	newWorld().Run(t, append(internal, armtest.Step{Do: "PUT virtualNetworks/v/subnets/n", Status: 201, Body: `{"properties":{"addressPrefix":"10.0.1.0/24","privateLinkServiceNetworkPolicies":"Disabled"}}`}, taken, free, changed, again, changed, other))
 }
 

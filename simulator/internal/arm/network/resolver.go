@@ -6,7 +6,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
 )
 
-// azureResolver is the address at which every network reaches Azure's own resolver (documented).
+// azureResolver is the IP address of Azure's DNS resolver in every virtual network (documented).
 const azureResolver = "168.63.129.16"
 
 // ResolvesFrom returns the network whose private DNS zones resolve names for clients in vn.

@@ -44,7 +44,7 @@ func (conn *Connection) serviceWire(pls *PrivateLinkService, v arm.View) *arm.En
 		p.ProvisioningState = "Updating"
 	}
 	if conn.Status == Pending {
-		p.State.Description = conn.requestMessage
+		p.State.Description = conn.Endpoint.requestMessage
 	}
 	serviceConnectionFields.Hide(p, v.Version)
 	return arm.ShowPart(pls, "privateEndpointConnections", conn.TargetName, p)

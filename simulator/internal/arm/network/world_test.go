@@ -8,7 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/traffic"
 )
 
-// newWorld is a world in which operations end before the next step.
+// newWorld returns a simulated subscription in which operations finish before the next step.
 func newWorld() *armtest.World {
 	w := armtest.New(Provider, publicip.Provider, traffic.Provider)
 	w.Pause = time.Minute

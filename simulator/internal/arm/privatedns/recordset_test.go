@@ -107,7 +107,7 @@ type dnsCaller struct {
 	t     *testing.T
 	sim   *simulator.Simulator
 	token string
-	query string // behind the api-version
+	query string // appended to the api-version
 }
 
 func newDNSCaller(t *testing.T, sim *simulator.Simulator) *dnsCaller {
@@ -143,8 +143,8 @@ func (c *dnsCaller) call(method, path, body string, header ...string) (int, stri
 
 const oneRecord = `{"properties":{"ttl":60,"aRecords":[{"ipv4Address":"10.0.0.4"}]}}`
 
-// TestRecordSetPreconditions checks that preconditions of a record set are checked at
-// once and refused in private DNS's own form. Save and Load keep them.
+// TestRecordSetPreconditions checks that a failed precondition is reported synchronously, in the
+// error format of private DNS. Save and Load keep the preconditions.
 func TestRecordSetPreconditions(t *testing.T) {
 	t.Parallel()
 	sim := simulator.ForTest(t, &simulator.Options{Clock: simulator.Manual(), Durations: simulator.NoDurations(), Record: true})
@@ -161,7 +161,7 @@ func TestRecordSetPreconditions(t *testing.T) {
 	for i, test := range []struct {
 		method, condition, etag string
 		status                  int
-		body                    string // "": not looked at
+		body                    string // empty if the body is not checked
 	}{
 		{"PUT", "If-Match", "*", 412, modified},
 		{"PUT", "If-None-Match", "*", 201, ""},

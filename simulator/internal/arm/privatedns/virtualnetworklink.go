@@ -55,7 +55,7 @@ var links = arm.Declare(Provider, arm.Definition[virtualNetworkLink, linkBody, l
 // defineLink checks a link. Its network is fixed for good.
 func defineLink(c *arm.Call, l *virtualNetworkLink, body *linkBody, old *virtualNetworkLink) *arm.Error {
 	p := &body.Properties
-	if p.Policy != "" && !l.zone().ofPrivateLink() && c.State.Has(kernel.PolicyOfPrivateLink) {
+	if p.Policy != "" && !l.zone().ofPrivateLink(c.State) && c.State.Has(kernel.PolicyOfPrivateLink) {
 		return errNoPolicy(l.zone().Name)
 	}
 	if old != nil {
@@ -67,7 +67,7 @@ func defineLink(c *arm.Call, l *virtualNetworkLink, body *linkBody, old *virtual
 		}
 	} else {
 		l.sentName, l.networkID = c.ID.Names[1], p.Network.ID
-		if l.zone().ofPrivateLink() {
+		if l.zone().ofPrivateLink(c.State) {
 			l.policy = "Default" // recorded: links of other zones have none
 		}
 		if _, ok := c.State.Resources[kernel.Lower(l.networkID)].(*network.VirtualNetwork); !ok {

@@ -58,7 +58,10 @@ var zones = arm.Declare(Provider, arm.Definition[zone, arm.CommonBody, zonePrope
 })
 
 // ofPrivateLink reports whether the zone is for the names of private endpoints.
-func (z *zone) ofPrivateLink() bool { return strings.Contains(kernel.Lower(z.Name), "privatelink.") }
+func (z *zone) ofPrivateLink(s *arm.State) bool {
+	name := kernel.Lower(z.Name)
+	return strings.Contains(name, "privatelink.") || strings.Contains("."+name, ".privatelink-") && s.Has(kernel.TemplateConformance)
+}
 
 func (z *zone) links() []*virtualNetworkLink { return arm.PartsOf[*virtualNetworkLink](z) }
 

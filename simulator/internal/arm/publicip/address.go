@@ -139,7 +139,8 @@ func showAddress(_ *arm.State, ip *Address, p *addressProperties, _ arm.View) {
 
 // Holder is a resource whose parts hold addresses.
 type Holder interface {
-	// PartWith returns the ID of the part that holds the address.
+	// PartWith returns the ID of the part that holds the address. ip can be a draft of the
+	// address, so it must be compared by its key.
 	PartWith(ip *Address) string
 }
 

@@ -25,6 +25,18 @@ func Names() (names []string) {
 	return names
 }
 
+// HasZones reports whether the region with this name has availability zones.
+func HasZones(name string) bool {
+	for _, group := range groups {
+		for i := range group.regions {
+			if r := &group.regions[i]; r.Name() == name {
+				return r.Category == recommended
+			}
+		}
+	}
+	return false
+}
+
 type wire struct {
 	ID           string       `json:"id"`
 	Name         string       `json:"name"`

@@ -14,8 +14,7 @@ type ID struct {
 	words [2 * maxDepth]string
 }
 
-// maxDepth is the most types that an ID may have; no simulated type needs more than
-// three.
+// maxDepth is the maximum number of types in an ID. No simulated type needs more than three.
 const maxDepth = 4
 
 // Parse parses a resource ID or the path of a request. It accepts subscriptions,
@@ -72,7 +71,7 @@ func (id *ID) Read(path string) bool {
 			return false
 		}
 	case strings.EqualFold(segment, "deployments") && id.Group != "":
-		// ARM takes deployments without their provider: clients ask for operations so (recorded).
+		// Clients omit the provider when they request the operations of a deployment (recorded).
 		id.Namespace, path = "Microsoft.Resources", segment+"/"+path
 	default:
 		id.Types, id.Names = append(id.Types, segment), append(id.Names, path)

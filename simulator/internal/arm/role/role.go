@@ -26,7 +26,7 @@ type Settings struct {
 	Definition       string  `json:"roleDefinitionId"`
 	Principal        string  `json:"principalId"`
 	PrincipalType    string  `json:"principalType"`
-	Scope            string  `json:"scope"` // in replies
+	Scope            string  `json:"scope"` // set only in responses
 	Condition        *string `json:"condition"`
 	ConditionVersion *string `json:"conditionVersion"`
 	Description      *string `json:"description,omitzero"`
@@ -40,7 +40,7 @@ type Changes struct {
 	UpdatedBy *string   `json:"updatedBy"`
 }
 
-// Definition is a role that a request has defined.
+// Definition is a custom role.
 type Definition struct {
 	Name        string // a GUID
 	Role        entra.AzureRole
@@ -56,7 +56,7 @@ type Set struct {
 	defined  []*Definition
 }
 
-// Find returns an assignment, or nil. Scopes are in lower case here and below.
+// Find returns an assignment, or nil. All methods of Set take lowercase scopes.
 func (s *Set) Find(scope, name string) *Assignment {
 	return s.first(func(a *Assignment) bool { return a.at() == scope && strings.EqualFold(a.Name, name) })
 }
@@ -106,12 +106,12 @@ func (s *Set) Grants(scope, principal string, allows func(entra.AzureRole) bool)
 	}) != nil
 }
 
-// Has reports whether the principal has a role in the scope or in what is below it.
+// Has reports whether the principal has a role in the scope or in one of its children.
 func (s *Set) Has(scope, principal string) bool {
 	return s.first(func(a *Assignment) bool { return strings.EqualFold(a.Principal, principal) && within(a.at(), scope) }) != nil
 }
 
-// within reports whether a scope is another or below it.
+// within reports whether a scope equals another scope or is one of its children.
 func within(scope, other string) bool {
 	rest, ok := strings.CutPrefix(scope, other)
 	return ok && (rest == "" || rest[0] == '/')
@@ -142,7 +142,7 @@ func (s *Set) NameOf(role entra.AzureRole) string {
 	return Derived("definition " + string(role))
 }
 
-// Definition returns what a request has defined under a GUID, or nil.
+// Definition returns the custom role with a GUID, or nil.
 func (s *Set) Definition(guid string) *Definition {
 	if i := slices.IndexFunc(s.defined, func(d *Definition) bool { return d.Name == guid }); i >= 0 {
 		return s.defined[i]
@@ -156,7 +156,7 @@ func (s *Set) Define(d *Definition) {
 	s.defined = append(s.defined, d)
 }
 
-// Undefine removes the definition with the name of d. Whoever has the role keeps it under its new name.
+// Undefine removes the definition with the name of d. Existing assignments of the role remain.
 func (s *Set) Undefine(d *Definition) {
 	s.defined = slices.DeleteFunc(s.defined, func(e *Definition) bool { return e.Name == d.Name })
 }

@@ -22,7 +22,8 @@ type Body struct {
 type shape struct {
 	kind    kind
 	name    string            // of an object's or enumeration's type
-	fields  map[string]*shape // of an object, by name as described and in lower case; "*" is any other
+	fields  map[string]*shape // of an object, by name as described; "*" is any other
+	names   map[string]string // the names of fields, by lowercase name
 	of      *shape            // the elements of a list or map
 	values  []string          // of an enumeration; nil for other strings
 	several bool              // values may have commas between several of the enumeration
@@ -63,7 +64,7 @@ func Parse(description string) Bodies {
 			until = words[1]
 		case len(words) == 1:
 			last = named(words[0], types)
-			last.kind, last.fields = object, map[string]*shape{}
+			last.kind, last.fields, last.names = object, map[string]*shape{}, map[string]string{}
 		case words[1] == "=" || words[1] == "=,":
 			s := named(words[0], types)
 			s.kind, s.values, s.several = text, words[2:], words[1] == "=,"
@@ -82,7 +83,7 @@ func Parse(description string) Bodies {
 }
 
 func (s *shape) add(name string, of *shape) {
-	s.fields[name], s.fields[kernel.Lower(name)] = of, of
+	s.fields[name], s.names[kernel.Lower(name)] = of, name
 }
 
 // named returns the shape of a notation. A type may be named before it is defined.
@@ -116,11 +117,8 @@ func (b *Body) Describes(name string) bool {
 // the body itself other members than the described ones. It returns nil if there is no
 // fault, and for a nil body.
 func (b *Body) Check(version string, text []byte, extra bool) *Fault {
-	if b == nil {
-		return nil
-	}
-	w := walk{text: text, extra: extra, newer: version > b.until}
-	return w.value(b.shape)
+	_, fault := b.Normalize(version, text, extra)
+	return fault
 }
 
 // envelope are the members that ARM takes for a resource of any type, whether or not its

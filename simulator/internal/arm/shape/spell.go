@@ -29,7 +29,7 @@ func (s *shape) spelled(value any) any {
 		for name, field := range value {
 			of := s.of // of a mapping
 			if s.kind == object {
-				of = s.member([]byte(`"` + name + `"`))
+				of, _ = s.member([]byte(`"` + name + `"`))
 			}
 			if of != nil {
 				field = of.spelled(field)

@@ -5,14 +5,15 @@ import "reflect"
 // Versioned holds the fields of a struct that only some api-versions show.
 type Versioned []versionedField
 
-// versionedField is shown from since on, and before until. The tags of the field name both.
+// versionedField is a field that is shown from api-version since until, but not including,
+// api-version until.
 type versionedField struct {
 	index        []int
 	since, until string
 }
 
-// VersionedFields returns the fields of a struct with tags that name api-versions. Anything
-// else has none.
+// VersionedFields returns the fields of a struct that have a since or until tag. It returns nil for
+// other types.
 func VersionedFields(of any) Versioned {
 	var list Versioned
 	t := reflect.TypeOf(of)
@@ -27,8 +28,8 @@ func VersionedFields(of any) Versioned {
 	return list
 }
 
-// Hide clears the fields of the struct that p points to which the version does not
-// show; "" shows all.
+// Hide clears the fields of *p that the api-version does not show. An empty version shows all
+// fields.
 func (v Versioned) Hide(p any, version string) {
 	for _, f := range v {
 		if version != "" && (version < f.since || f.until != "" && version >= f.until) {

@@ -20,6 +20,7 @@ type walk struct {
 	newer bool // objects may have members that are not described
 	// element reports whether the object is an element of a list, not a member.
 	element bool
+	edits   []edit // in the order of the text; see Body.Normalize
 }
 
 // member compares the value of a member, or an element, with its shape.
@@ -45,6 +46,8 @@ func (w *walk) value(s *shape) *Fault {
 		return &Fault{Kind: WrongKind, at: w.at, Found: string(found), want: s.name}
 	case s.values != nil && found == text && !s.has(unquoted(token)):
 		return &Fault{Kind: WrongValue, at: w.at, Found: unquoted(token), want: s.name}
+	case found != s.kind && found != anything && s.kind != anything:
+		w.edits = append(w.edits, edit{start, w.at, s.converted(token)})
 	}
 	return nil
 }
@@ -61,7 +64,10 @@ func (w *walk) members(s *shape) *Fault {
 		w.at++ // the colon
 		of := s.of
 		if s.kind == object {
-			of = s.member(name)
+			var respelled string
+			if of, respelled = s.member(name); respelled != "" {
+				w.edits = append(w.edits, edit{start, start + len(name), `"` + respelled + `"`})
+			}
 		}
 		if of == nil {
 			switch unknown := unquoted(name); {
@@ -102,12 +108,13 @@ func (w *walk) reference(s *shape, name []byte, element bool) *Fault {
 var unknownShape = &shape{kind: anything}
 
 // member returns the shape of a member, or nil. Its name is a JSON string in any letter
-// case.
-func (s *shape) member(name []byte) *shape {
+// case. respelled is the described name if that differs.
+func (s *shape) member(name []byte) (of *shape, respelled string) {
 	if of := s.fields[string(name[1:len(name)-1])]; of != nil {
-		return of // without an allocation
+		return of, "" // without an allocation
 	}
-	return cmp.Or(s.fields[kernel.Lower(unquoted(name))], s.fields["*"])
+	respelled = s.names[kernel.Lower(unquoted(name))]
+	return cmp.Or(s.fields[respelled], s.fields["*"]), respelled
 }
 
 func (w *walk) elements(s *shape) *Fault {

@@ -6,7 +6,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// identity are the members of a resource that say which one it is, beside what a request sets.
+// identity lists the top-level fields that Writable keeps even if the specification has no type for
+// them.
 var identity = map[string]bool{"apiVersion": true, "id": true, "name": true, "type": true, "location": true, "tags": true, "kind": true, "zones": true, "sku": true}
 
 // Writable reduces the JSON of a resource to the fields that a request can set. It omits empty
@@ -31,7 +32,7 @@ func (s *shape) writable(v any, whole bool) any {
 		for name, member := range v {
 			of := s.of
 			if s.kind == object {
-				of = s.fields[kernel.Lower(name)]
+				of = s.fields[s.names[kernel.Lower(name)]]
 			}
 			switch {
 			case whole && identity[name] && (of == nil || of.kind == anything), name == "name" || name == "id":

@@ -3,7 +3,6 @@ package expression
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 )
 
 func array(_ *Evaluator, args []any) (any, error) {
@@ -15,7 +14,7 @@ func array(_ *Evaluator, args []any) (any, error) {
 
 func createArray(_ *Evaluator, args []any) (any, error) { return args, nil }
 
-func createObject(_ *Evaluator, args []any) (any, error) {
+func createObject(e *Evaluator, args []any) (any, error) {
 	if len(args)%2 != 0 {
 		return nil, expects("names and values in pairs")
 	}
@@ -24,7 +23,11 @@ func createObject(_ *Evaluator, args []any) (any, error) {
 			return nil, expects("strings as names")
 		}
 	}
-	return NewObject(args...), nil
+	out := NewObject(args...)
+	if 2*len(out.names) != len(args) && !e.Legacy {
+		return nil, expects("unique property names")
+	}
+	return out, nil
 }
 
 // interval returns the integers from a start on: at most 10,000 (documented).
@@ -45,10 +48,10 @@ func interval(_ *Evaluator, args []any) (any, error) {
 }
 
 // count returns how many members or characters a value has, and whether it can have any.
-func count(v any) (int64, bool) {
+func (e *Evaluator) count(v any) (int64, bool) {
 	switch v := v.(type) {
 	case string:
-		return int64(utf8.RuneCountInString(v)), true
+		return e.textLength(v), true
 	case []any:
 		return int64(len(v)), true
 	case *Object:
@@ -57,16 +60,16 @@ func count(v any) (int64, bool) {
 	return 0, v == nil
 }
 
-func empty(_ *Evaluator, args []any) (any, error) {
-	n, ok := count(args[0])
+func empty(e *Evaluator, args []any) (any, error) {
+	n, ok := e.count(args[0])
 	if !ok {
 		return nil, expects("an array, an object or a string, not '" + TypeName(args[0]) + "'")
 	}
 	return n == 0, nil
 }
 
-func length(_ *Evaluator, args []any) (any, error) {
-	n, ok := count(args[0])
+func length(e *Evaluator, args []any) (any, error) {
+	n, ok := e.count(args[0])
 	if !ok || args[0] == nil {
 		return nil, expects("an array, an object or a string, not '" + TypeName(args[0]) + "'")
 	}
@@ -75,17 +78,21 @@ func length(_ *Evaluator, args []any) (any, error) {
 
 // contains finds a value in an array, a name in an object or a text in a string (documented:
 // strings with regard to case, names without).
-func contains(_ *Evaluator, args []any) (any, error) {
+func contains(e *Evaluator, args []any) (any, error) {
+	part, isText := args[1].(string)
+	if e.Legacy {
+		part, isText = text(args[1])
+	}
 	switch v := args[0].(type) {
 	case []any:
 		return slices.ContainsFunc(v, func(member any) bool { return equal(member, args[1]) }), nil
 	case *Object:
-		if name, ok := text(args[1]); ok {
-			_, found := v.Find(name)
+		if isText {
+			_, found := v.Find(part)
 			return found, nil
 		}
 	case string:
-		if part, ok := text(args[1]); ok {
+		if isText {
 			return strings.Contains(v, part), nil
 		}
 	}
@@ -93,15 +100,15 @@ func contains(_ *Evaluator, args []any) (any, error) {
 }
 
 // first returns null for the first element of no elements (assumed).
-func first(_ *Evaluator, args []any) (any, error) { return end(args[0], 0) }
+func first(e *Evaluator, args []any) (any, error) { return e.end(args[0], 0) }
 
 // last is first from the other end.
-func last(_ *Evaluator, args []any) (any, error) {
-	n, _ := count(args[0])
-	return end(args[0], n-1)
+func last(e *Evaluator, args []any) (any, error) {
+	n, _ := e.count(args[0])
+	return e.end(args[0], n-1)
 }
 
-func end(v any, index int64) (any, error) {
+func (e *Evaluator) end(v any, index int64) (any, error) {
 	switch v := v.(type) {
 	case []any:
 		if len(v) == 0 {
@@ -109,20 +116,20 @@ func end(v any, index int64) (any, error) {
 		}
 		return v[index], nil
 	case string:
-		return characters(v, index, 1), nil
+		return e.characters(v, index, 1), nil
 	}
 	return nil, expects("an array or a string, not '" + TypeName(v) + "'")
 }
 
-func take(_ *Evaluator, args []any) (any, error) { return cut(args, true) }
+func take(e *Evaluator, args []any) (any, error) { return e.cut(args, true) }
 
-func skip(_ *Evaluator, args []any) (any, error) { return cut(args, false) }
+func skip(e *Evaluator, args []any) (any, error) { return e.cut(args, false) }
 
 // cut cuts an array or a string in two and returns its front or its rest. A count below 0 is 0,
 // and one that is too large is all (documented).
-func cut(args []any, front bool) (any, error) {
+func (e *Evaluator) cut(args []any, front bool) (any, error) {
 	n, isCount := args[1].(int64)
-	total, _ := count(args[0])
+	total, _ := e.count(args[0])
 	n = min(max(n, 0), total)
 	switch v := args[0].(type) {
 	case []any:
@@ -133,9 +140,9 @@ func cut(args []any, front bool) (any, error) {
 		}
 	case string:
 		if isCount && front {
-			return characters(v, 0, n), nil
+			return e.characters(v, 0, n), nil
 		} else if isCount {
-			return characters(v, n, total), nil
+			return e.characters(v, n, total), nil
 		}
 	}
 	return nil, expects("an array or a string, and a count")
@@ -144,7 +151,7 @@ func cut(args []any, front bool) (any, error) {
 // union joins arrays without what is there twice, or objects, of which the last one counts and
 // inner ones are joined too (documented).
 func union(e *Evaluator, args []any) (any, error) {
-	lists, objects, err := alike(args)
+	lists, objects, err := e.alike(args)
 	if err != nil {
 		return nil, err
 	}
@@ -159,45 +166,24 @@ func union(e *Evaluator, args []any) (any, error) {
 	}
 	out, seen := []any{}, map[string]bool{}
 	for _, list := range lists {
-		out = appendNew(out, list, seen)
+		out = e.appendNew(out, list, seen)
 	}
 	return out, nil
 }
 
-// appendNew appends the values that have not been seen, by their JSON.
-func appendNew(out, list []any, seen map[string]bool) []any {
+// appendNew appends the values that have not been seen.
+func (e *Evaluator) appendNew(out, list []any, seen map[string]bool) []any {
 	for _, v := range list {
-		if key := encode(v); !seen[key] {
+		if key := e.identity(v); !seen[key] {
 			seen[key], out = true, append(out, v)
 		}
 	}
 	return out
 }
 
-// merge returns a copy of a with the members of b. The copy is charged, more than a value that is shared.
-func (e *Evaluator) merge(a, b *Object) (*Object, error) {
-	if err := e.charge(4 * cost * len(a.names)); err != nil {
-		return nil, err
-	}
-	out := a.Without()
-	for _, name := range b.names {
-		v := b.members[name]
-		inner, both := v.(*Object)
-		if old, ok := out.members[name].(*Object); ok && both {
-			joined, err := e.merge(old, inner)
-			if err != nil {
-				return nil, err
-			}
-			v = joined
-		}
-		out.Set(name, v)
-	}
-	return out, nil
-}
-
 // intersection keeps what all arrays, or all objects, have.
-func intersection(_ *Evaluator, args []any) (any, error) {
-	lists, objects, err := alike(args)
+func intersection(e *Evaluator, args []any) (any, error) {
+	lists, objects, err := e.alike(args)
 	if err != nil {
 		return nil, err
 	}
@@ -211,26 +197,27 @@ func intersection(_ *Evaluator, args []any) (any, error) {
 		}
 		return out, nil
 	}
-	out := appendNew(nil, lists[0], map[string]bool{})
+	out := e.appendNew(nil, lists[0], map[string]bool{})
 	for _, list := range lists[1:] {
 		in := map[string]bool{}
-		appendNew(nil, list, in)
-		out = slices.DeleteFunc(out, func(v any) bool { return !in[encode(v)] })
+		e.appendNew(nil, list, in)
+		out = slices.DeleteFunc(out, func(v any) bool { return !in[e.identity(v)] })
 	}
 	return append([]any{}, out...), nil
 }
 
-// alike returns the arguments as arrays or as objects. Null counts for nothing.
-func alike(args []any) (lists [][]any, objects []*Object, err error) {
+// alike returns the arguments as arrays or as objects.
+func (e *Evaluator) alike(args []any) (lists [][]any, objects []*Object, err error) {
 	for _, arg := range args {
 		switch v := arg.(type) {
 		case []any:
 			lists = append(lists, v)
 		case *Object:
 			objects = append(objects, v)
-		case nil:
 		default:
-			err = expects("arrays or objects, not '" + TypeName(v) + "'")
+			if v != nil || !e.Legacy {
+				err = expects("arrays or objects, not '" + TypeName(v) + "'")
+			}
 		}
 	}
 	if err == nil && (lists == nil) == (objects == nil) {

@@ -1,6 +1,7 @@
 package expression
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -8,7 +9,7 @@ import (
 // Function is a function that expressions may call.
 type Function func(e *Evaluator, args []any) (any, error)
 
-// Evaluator evaluates the expressions of one template. All of them share its bounds.
+// Evaluator evaluates the expressions of one template.
 type Evaluator struct {
 	// Host has the functions of the caller, by name in lower case. They come before those of
 	// this package.
@@ -18,33 +19,34 @@ type Evaluator struct {
 	// Keep leaves these expressions in their place, as they were written.
 	Keep bool
 
-	loop               *Loop
-	bound              *binding // the variables of lambdas
-	steps, size, depth int      // what has been used
+	// Counting is set while the count of a loop is evaluated. A count cannot refer to a resource.
+	Counting bool
+	// Legacy selects the results and errors that older state files were saved with. See legacy.go.
+	Legacy bool
+	// Budget limits the work. If it is nil, the evaluator creates one.
+	Budget *Budget
+
+	loop  *Loop
+	bound *binding // the variables of lambdas
+	depth int
+}
+
+func (e *Evaluator) spend(steps, bytes int) error {
+	if e.Budget == nil {
+		e.Budget = new(Budget)
+	}
+	return e.Budget.Spend(steps, bytes)
 }
 
 // charge counts what something costs.
-func (e *Evaluator) charge(n int) error {
-	if e.size += n; e.size > mostSize {
-		return errTooMuch(strconv.Itoa(mostSize>>20) + " MB of values in all")
-	}
-	return nil
-}
-
-// step counts one step.
-func (e *Evaluator) step() error {
-	if e.steps++; e.steps > mostSteps {
-		return errTooMuch(strconv.Itoa(mostSteps) + " steps")
-	}
-	return nil
-}
+func (e *Evaluator) charge(n int) error { return e.spend(0, n) }
 
 // enter counts a level of nesting, which leave ends.
 func (e *Evaluator) enter() error {
 	if e.depth++; e.depth > 3*mostNesting {
 		return errTooMuch(strconv.Itoa(3*mostNesting) + " levels of values")
 	}
-	return e.step()
+	return e.spend(1, 0)
 }
 
 func (e *Evaluator) leave() { e.depth-- }
@@ -104,13 +106,16 @@ func (e *Evaluator) Expand(v any) (any, error) {
 func (e *Evaluator) object(v *Object) (any, error) {
 	out := NewObject()
 	for _, name := range v.names {
-		if loops, ok := propertyLoops(name, v.members[name]); ok {
+		if loops, ok := e.propertyLoops(name, v.members[name]); ok {
 			if err := e.loops(loops, out); err != nil {
 				return nil, err
 			}
 			continue
 		}
 		key, err := e.Text(name)
+		if e.skips(err) {
+			key, err = name, nil
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -127,8 +132,21 @@ func (e *Evaluator) object(v *Object) (any, error) {
 	return out, nil
 }
 
+// skips reports whether err only means that a name or a loop count is not known yet, and Early
+// allows the evaluation to continue without it.
+func (e *Evaluator) skips(err error) bool { return err == ErrLater && e.Early && !e.Legacy }
+
 // evaluate evaluates a part of an expression. The result has been charged.
 func (e *Evaluator) evaluate(n *node) (any, error) {
+	v, err := e.evaluatePartly(n)
+	if e.Keep && containsUnknown(v) {
+		return nil, ErrLater
+	}
+	return v, err
+}
+
+// evaluatePartly is like evaluate, but the result can contain [Unknown] fields.
+func (e *Evaluator) evaluatePartly(n *node) (any, error) {
 	if err := e.enter(); err != nil {
 		return nil, err
 	}
@@ -161,16 +179,19 @@ func (e *Evaluator) call(n *node) (any, error) {
 		return e.choose(n)
 	}
 	if name == "lambda" {
-		return e.lambda(n)
+		return nil, Errorf("The template function 'lambda' is not expected at this location. It can only be an argument of a function such as 'map' or 'filter'.")
 	}
 	function := e.Host[name]
 	if function == nil {
 		known, ok := functions[name]
-		if !ok {
-			return nil, &NotSimulatedError{"The template function '" + n.call + "'"}
+		if !ok || e.Legacy && slices.Contains(missingInLegacy, name) {
+			return nil, e.errFunction(n.call)
 		}
 		if len(n.args) < known.least || known.most >= 0 && len(n.args) > known.most {
 			return nil, Errorf("Unable to evaluate template language function '%s'. The number of arguments is %d.", n.call, len(n.args))
+		}
+		if (name == "and" || name == "or") && !e.Legacy {
+			return e.shortCircuit(n, name == "or")
 		}
 		function = known.Function
 	}
@@ -178,7 +199,7 @@ func (e *Evaluator) call(n *node) (any, error) {
 	later := false
 	for i, arg := range n.args {
 		var err error
-		if args[i], err = e.evaluate(arg); err == ErrLater {
+		if args[i], err = e.argument(name, i, arg); err == ErrLater {
 			later = true
 		} else if err != nil {
 			return nil, err
@@ -192,6 +213,30 @@ func (e *Evaluator) call(n *node) (any, error) {
 		return nil, Errorf("The template language function '%s' expects %s.", n.call, bad.expects)
 	}
 	return v, err
+}
+
+// shortCircuit evaluates the arguments of and or or until one has the deciding value.
+func (e *Evaluator) shortCircuit(n *node, deciding bool) (any, error) {
+	for i, arg := range n.args {
+		v, err := e.evaluate(arg)
+		if err == ErrLater {
+			// The remaining arguments can reveal dependencies. Their errors do not count, because
+			// this argument may decide the result.
+			for _, rest := range n.args[i+1:] {
+				_, _ = e.evaluate(rest)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		if _, ok := v.(bool); !ok {
+			return nil, Errorf("The template language function '%s' expects booleans, not '%s'.", n.call, TypeName(v))
+		}
+		if v == deciding {
+			return deciding, nil
+		}
+	}
+	return !deciding, nil
 }
 
 // choose evaluates if, which leaves the other value alone (documented).
@@ -215,14 +260,22 @@ func (e *Evaluator) choose(n *node) (any, error) {
 
 // member evaluates a member of an object or an element of an array.
 func (e *Evaluator) member(n *node) (any, error) {
-	of, err := e.evaluate(n.of)
+	of, err := e.evaluatePartly(n.of)
 	if err != nil {
 		return nil, err
+	}
+	if _, unknown := of.(Unknown); unknown {
+		return nil, ErrLater
 	}
 	key, err := e.evaluate(n.member)
 	if err != nil {
 		return nil, err
 	}
+	return access(of, key)
+}
+
+// access returns a property of an object or an element of an array.
+func access(of, key any) (any, error) {
 	switch key := key.(type) {
 	case string:
 		object, ok := of.(*Object)

@@ -45,22 +45,22 @@ func TestLanguage(t *testing.T) {
 		`[lastIndexOf('é/B/b', 'B')]`: `4`, `[lastIndexOf(createArray(1, 2, 1), 1)]`: `2`, `[lastIndexOf(createArray(), 1)]`: `-1`,
 		// Mistakes.
 		`[]`: `!the end is not expected`, `[a]`: `!not valid`, `[concat('a']`: `!not valid`, `[concat('a',)]`: `!not valid`, `['a' 'b']`: `!not valid`, `['a]`: `!not valid`, `[o().]`: `!not valid`,
-		`[nothing()]`: `?function 'nothing'`, `[contoso.name('a')]`: `?function 'contoso.name'`, `[not()]`: `!number of arguments is 0`, `[not(1)]`: `!'not' expects booleans, not 'Integer'`,
+		`[nothing()]`: `!function 'nothing' is not valid`, `[contoso.name('a')]`: `!function 'contoso.name' is not valid`, `[listSecrets()]`: `?function 'listSecrets'`, `[providers('a')]`: `?function 'providers'`, `[not()]`: `!number of arguments is 0`, `[not(1)]`: `!'not' expects booleans, not 'Integer'`,
 		// Logic.
 		`[TRUE()]`: `true`, `[null()]`: `null`, `[bool('True')]`: `true`, `[bool(0)]`: `false`, `[bool('x')]`: `!expects`, `[int('12')]`: `12`, `[int('x')]`: `!expects`,
 		`[and(true(), true(), false())]`: `false`, `[or(false(), true())]`: `true`, `[not(false())]`: `true`, `[if(true(), 1, div(1, 0))]`: `1`, `[if(false(), div(1, 0), 2)]`: `2`, `[if(1, 2, 3)]`: `!condition of type 'Boolean'`,
 		`[equals(createArray(1, 'a'), createArray(1, 'a'))]`: `true`, `[equals('a', 'A')]`: `false`, `[equals(createArray(), 1)]`: `false`, `[coalesce(null(), 'a')]`: `"a"`, `[coalesce(null())]`: `null`,
 		`[greater(2, 1)]`: `true`, `[greaterOrEquals('a', 'b')]`: `false`, `[less(1, 1)]`: `false`, `[lessOrEquals(1, 1)]`: `true`, `[less(1, 'a')]`: `!expects`,
 		// Members that may be missing, and lambdas.
-		`[tryGet(o(), 'list', 2, 'c')]`: `null`, `[tryGet(o(), 'list', 9)]`: `null`, `[tryGet(o(), 'NAME')]`: `"n"`, `[tryGet(null(), 'a')]`: `null`, `[tryGet(o(), true())]`: `!names and indexes`,
-		`[items(createObject('b', 1, 'a', 2))]`: `[{"key":"a","value":2},{"key":"b","value":1}]`, `[objectKeys(o())]`: `["Name","f","list"]`, `[items(1)]`: `!an object`,
+		`[tryGet(o(), 'list', 2, 'c')]`: `null`, `[tryGet(o().list, 9)]`: `null`, `[tryGet(o(), 'NAME')]`: `"n"`, `[tryGet(null(), 'a')]`: `null`, `[tryGet(o(), true())]`: `!names and indexes`,
+		`[items(createObject('b', 1, 'a', 2))]`: `[{"key":"a","value":2},{"key":"b","value":1}]`, `[objectKeys(o())]`: `["f","list","Name"]`, `[items(1)]`: `!an object`,
 		`[shallowMerge(createArray(createObject('a', o()), createObject('a', 1)))]`: `{"a":1}`, `[flatten(createArray(createArray(1), createArray(2)))]`: `[1,2]`, `[flatten(createArray(1))]`: `!an array of arrays`,
 		`[map(createArray(1, 2), lambda('x', add(lambdaVariables('x'), 1)))]`: `[2,3]`, `[map(createArray('a', 'b'), lambda('x', 'i', concat(lambdaVariables('x'), lambdaVariables('i'))))]`: `["a0","b1"]`,
 		`[filter(range(0, 4), lambda('x', equals(mod(lambdaVariables('x'), 2), 0)))]`: `[0,2]`, `[reduce(range(1, 3), 0, lambda('a', 'b', add(lambdaVariables('a'), lambdaVariables('b'))))]`: `6`,
 		`[sort(createArray(3, 1, 2), lambda('a', 'b', less(lambdaVariables('a'), lambdaVariables('b'))))]`: `[1,2,3]`, `[map(createArray(1), lambda('x', map(createArray(2), lambda('y', add(lambdaVariables('x'), lambdaVariables('y'))))))]`: `[[3]]`,
 		`[toObject(createArray('a'), lambda('x', lambdaVariables('x')))]`: `{"a":"a"}`, `[toObject(createArray('a'), lambda('x', lambdaVariables('x')), lambda('x', 1))]`: `{"a":1}`, `[toObject(createArray(1), lambda('x', 1))]`: `!is a string`,
 		`[groupBy(createArray('ab', 'ac', 'b'), lambda('x', first(lambdaVariables('x'))))]`: `{"a":["ab","ac"],"b":["b"]}`, `[mapValues(createObject('a', 1), lambda('x', string(lambdaVariables('x'))))]`: `{"a":"1"}`,
-		`[lambdaVariables('x')]`: `!a lambda around it`, `[map(1, lambda('x', 1))]`: `!an array and a lambda`, `[map(createArray(1), 1)]`: `!an array and a lambda`, `[lambda(1, 2)]`: `!expects names`, `[fail('no')]`: `!no`,
+		`[lambdaVariables('x')]`: `!a lambda around it`, `[map(1, lambda('x', 1))]`: `!an array and a lambda`, `[map(createArray(1), 1)]`: `!an array and a lambda`, `[map(createArray(), lambda(1, 2))]`: `!expects names`, `[fail('no')]`: `!no`,
 		`[indexOf('abC', 'c')]`: `2`, `[indexOf(createArray(1, 2), 3)]`: `-1`, `[padLeft(7, 3, '0')]`: `"007"`, `[padLeft('a', 99)]`: `!at most 16`, `[uriComponent('a b/c')]`: `"a%20b%2Fc"`, `[base64ToString('YQ==')]`: `"a"`, `[base64ToString('!')]`: `!in base64`,
 		// Times and addresses.
 		`[dateTimeAdd('2026-01-31T10:00:00Z', 'P1DT2H')]`: `"2026-02-01T12:00:00Z"`, `[dateTimeAdd('2026-01-31 10:00:00Z', '-P1Y', 'yyyy-MM')]`: `"2025-01"`, `[dateTimeAdd('x', 'P1D')]`: `!a time, not 'x'`, `[dateTimeAdd('2026-01-31', '1 day')]`: `!such as PT1H`,
@@ -72,9 +72,9 @@ func TestLanguage(t *testing.T) {
 		`[add(1, 2)]`: `3`, `[sub(1, 2)]`: `-1`, `[mul(3, 2)]`: `6`, `[div(7, 2)]`: `3`, `[mod(7, 2)]`: `1`, `[div(1, 0)]`: `!divides`, `[min(3, 1, 2)]`: `1`, `[max(createArray(3, 1))]`: `3`,
 		// Strings.
 		`[concat('a', 1, true())]`: `"a1True"`, `[concat(createArray(1), createArray(2))]`: `[1,2]`, `[concat('a', createArray())]`: `!expects`,
-		`[format('{0}-{1}{{}} {0}', 'a', 2)]`: `"a-2{} a"`, `[format('{0:D3}', 7)]`: `"007"`, `[format('{0:N0}', 7)]`: `?format '{0:N0}'`, `[format('{1}', 7)]`: `!a value for each`, `[format('{', 7)]`: `!in pairs`,
+		`[format('{0}-{1}{{}} {0}', 'a', 2)]`: `"a-2{} a"`, `[format('{0:D3}', 7)]`: `"007"`, `[format('{0:N0}', 7)]`: `"7"`, `[format('{1}', 7)]`: `!a value for each`, `[format('{', 7)]`: `!in pairs`,
 		`[toLower('aB')]`: `"ab"`, `[toUpper('aB')]`: `"AB"`, `[trim(' a ')]`: `"a"`, `[string(createObject('a', 1))]`: `"{\"a\":1}"`, `[string(false())]`: `"False"`,
-		`[startsWith('Abc', 'aB')]`: `true`, `[endsWith('Abc', 'C')]`: `true`, `[replace('a-b-c', '-', '')]`: `"abc"`, `[replace('a', '', 'b')]`: `"a"`,
+		`[startsWith('Abc', 'aB')]`: `true`, `[endsWith('Abc', 'C')]`: `true`, `[replace('a-b-c', '-', '')]`: `"abc"`, `[replace('a', '', 'b')]`: `!not empty`,
 		`[substring('häb', 1, 1)]`: `"ä"`, `[substring('abc', 1)]`: `"bc"`, `[substring('abc', 2, 2)]`: `!out of range`, `[substring('abc', 4)]`: `!out of range`,
 		`[split('a,b;c', createArray(',', ';'))]`: `["a","b","c"]`, `[split('a/b', '/')]`: `["a","b"]`, `[last(split('a/b', '/'))]`: `"b"`, `[join(createArray('a', 1), '-')]`: `"a-1"`,
 		`[base64('one')]`: `"b25l"`, `[json('{"a": [1, 2.5]}').a]`: `[1,2.5]`, `[json('x')]`: `!a string with JSON`,

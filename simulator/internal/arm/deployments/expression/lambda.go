@@ -5,18 +5,39 @@ import (
 	"strings"
 )
 
-// lambda is the value of lambda('name', ..., body), which only functions take (documented, as what
-// these do). It evaluates the body with values for the names, of which there may be fewer.
+// lambda is the value of lambda('name', ..., body). It evaluates the body with the names bound
+// to values. Surplus values are ignored.
 type lambda func(values ...any) (any, error)
 
-// binding is the value that a lambda has for one of its names.
+// binding is a lambda variable. outer links to the variables that were bound before it.
 type binding struct {
 	name  string
 	value any
 	outer *binding
 }
 
-// lambda makes a lambda.
+// firstLambda is the position of the first lambda argument of each function that takes lambdas.
+var firstLambda = map[string]int{"map": 1, "filter": 1, "reduce": 2, "sort": 1, "toobject": 1, "groupby": 1, "mapvalues": 1}
+
+// argument evaluates the argument at position i of a function. Lambdas are created only here, so
+// they never become part of an array, an object or an output.
+func (e *Evaluator) argument(function string, i int, n *node) (any, error) {
+	if first, ok := firstLambda[function]; ok && i >= first && strings.EqualFold(n.call, "lambda") {
+		return e.lambda(n)
+	}
+	return e.evaluate(n)
+}
+
+// predicate calls a lambda that must return a boolean.
+func (e *Evaluator) predicate(l lambda, values ...any) (bool, error) {
+	v, err := l(values...)
+	result, ok := v.(bool)
+	if err == nil && !ok && !e.Legacy {
+		err = expects("a lambda that returns a boolean, not '" + TypeName(v) + "'")
+	}
+	return result, err
+}
+
 func (e *Evaluator) lambda(n *node) (any, error) {
 	var names []string
 	for i, arg := range n.args {
@@ -48,7 +69,7 @@ func lambdaVariables(e *Evaluator, args []any) (any, error) {
 	return nil, expects("the name of a variable of a lambda around it")
 }
 
-// applied returns the list and the lambda that functions over lists take.
+// applied returns the first argument as an array and the last argument as a lambda.
 func applied(args []any) ([]any, lambda, error) {
 	list, isList := args[0].([]any)
 	l, isLambda := args[len(args)-1].(lambda)
@@ -72,18 +93,18 @@ func mapList(_ *Evaluator, args []any) (any, error) {
 	return out, nil
 }
 
-func filter(_ *Evaluator, args []any) (any, error) {
+func filter(e *Evaluator, args []any) (any, error) {
 	list, l, err := applied(args)
 	if err != nil {
 		return nil, err
 	}
 	out := []any{}
 	for i, v := range list {
-		kept, err := l(v, int64(i))
+		kept, err := e.predicate(l, v, int64(i))
 		if err != nil {
 			return nil, err
 		}
-		if kept == true {
+		if kept {
 			out = append(out, v)
 		}
 	}
@@ -104,18 +125,18 @@ func reduce(_ *Evaluator, args []any) (any, error) {
 	return v, nil
 }
 
-// sortList sorts by a lambda that says whether one value comes before another.
-func sortList(_ *Evaluator, args []any) (any, error) {
+// sortList sorts an array. The lambda reports whether its first argument sorts before its second.
+func sortList(e *Evaluator, args []any) (any, error) {
 	list, l, err := applied(args)
 	if err != nil {
 		return nil, err
 	}
 	before := func(a, b any) bool {
-		v, failed := l(a, b)
+		v, failed := e.predicate(l, a, b)
 		if err == nil {
 			err = failed
 		}
-		return v == true
+		return v
 	}
 	out := slices.Clone(list)
 	slices.SortStableFunc(out, func(a, b any) int {
@@ -132,14 +153,15 @@ func sortList(_ *Evaluator, args []any) (any, error) {
 	return out, err
 }
 
-// toObject makes an object of an array, with a lambda for the names and perhaps one for the values.
-func toObject(_ *Evaluator, args []any) (any, error) {
+// toObject converts an array to an object. One lambda returns the names, and an optional second
+// lambda returns the values. Names must be unique, ignoring case.
+func toObject(e *Evaluator, args []any) (any, error) {
 	list, isList := args[0].([]any)
 	named, ok := args[1].(lambda)
 	if !isList || !ok {
 		return nil, expects("an array and a lambda")
 	}
-	out := NewObject()
+	out, spelling := NewObject(), spellings{}
 	for _, v := range list {
 		key, err := named(v)
 		if err != nil {
@@ -148,6 +170,9 @@ func toObject(_ *Evaluator, args []any) (any, error) {
 		name, ok := key.(string)
 		if !ok {
 			return nil, expects("a lambda whose value is a string")
+		}
+		if _, duplicate := out.members[spelling.first(name)]; duplicate && !e.Legacy {
+			return nil, expects("unique property names, but '" + shorten(name) + "' is repeated")
 		}
 		if len(args) == 3 {
 			valued, ok := args[2].(lambda)
@@ -163,13 +188,18 @@ func toObject(_ *Evaluator, args []any) (any, error) {
 	return out, nil
 }
 
-// groupBy makes an object of arrays, by a lambda for the names.
-func groupBy(_ *Evaluator, args []any) (any, error) {
-	list, l, err := applied(args)
+// groupBy groups the elements of an array by the name that a lambda returns, ignoring case. An
+// optional second lambda returns the values.
+func groupBy(e *Evaluator, args []any) (any, error) {
+	list, l, err := applied(args[:2])
 	if err != nil {
 		return nil, err
 	}
-	out := NewObject()
+	valued, ok := args[len(args)-1].(lambda)
+	if !ok || len(args) == 3 && e.Legacy {
+		return nil, expects("a lambda for the values")
+	}
+	out, spelling := NewObject(), e.newSpellings()
 	for _, v := range list {
 		key, err := l(v)
 		if err != nil {
@@ -179,8 +209,14 @@ func groupBy(_ *Evaluator, args []any) (any, error) {
 		if !ok {
 			return nil, expects("a lambda whose value is a string")
 		}
+		if len(args) == 3 {
+			if v, err = valued(v); err != nil {
+				return nil, err
+			}
+		}
+		name = spelling.first(name)
 		group, _ := out.members[name].([]any)
-		out.Set(name, append(slices.Clip(group), v))
+		out.Set(name, append(group, v))
 	}
 	return out, nil
 }

@@ -2,22 +2,26 @@ package expression
 
 import (
 	"cmp"
+	"encoding/json"
 	"math"
 	"strconv"
 	"strings"
 )
 
-func toBool(_ *Evaluator, args []any) (any, error) {
+func toBool(e *Evaluator, args []any) (any, error) {
 	switch v := args[0].(type) {
 	case bool:
 		return v, nil
 	case int64:
 		return v != 0, nil
 	case string:
-		switch strings.ToLower(v) {
-		case "true", "1":
+		if !e.Legacy {
+			v = strings.TrimSpace(v)
+		}
+		switch {
+		case strings.EqualFold(v, "true"), v == "1" && e.Legacy:
 			return true, nil
-		case "false", "0":
+		case strings.EqualFold(v, "false"), v == "0" && e.Legacy:
 			return false, nil
 		}
 	}
@@ -34,6 +38,38 @@ func toInt(_ *Evaluator, args []any) (any, error) {
 		}
 	}
 	return nil, expects("an integer or a string with one")
+}
+
+func toFloat(_ *Evaluator, args []any) (any, error) {
+	s, _ := text(args[0])
+	f, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
+	if err != nil || math.IsInf(f, 0) || math.IsNaN(f) {
+		return nil, expects("a number or a string that contains a number")
+	}
+	return floatValue(f), nil
+}
+
+// floatValue returns f with a decimal point, so that it remains a float when it is decoded.
+func floatValue(f float64) json.Number {
+	s := strconv.FormatFloat(f, 'f', -1, 64)
+	if !strings.Contains(s, ".") {
+		s += ".0"
+	}
+	return json.Number(s)
+}
+
+// compareNumbers compares integers and floats by value. ok is false unless both values are numbers.
+func (e *Evaluator) compareNumbers(a, b any) (order int, ok bool) {
+	if x, ok := a.(int64); ok {
+		if y, ok := b.(int64); ok {
+			return cmp.Compare(x, y), true
+		}
+	}
+	x, y := numberOf(a), numberOf(b)
+	if x == nil || y == nil || e.Legacy {
+		return 0, false
+	}
+	return x.Cmp(y), true
 }
 
 func booleans(args []any) ([]bool, error) {
@@ -74,7 +110,12 @@ func not(_ *Evaluator, args []any) (any, error) {
 	return !list[0], nil
 }
 
-func equals(_ *Evaluator, args []any) (any, error) { return equal(args[0], args[1]), nil }
+func equals(e *Evaluator, args []any) (any, error) {
+	if order, ok := e.compareNumbers(args[0], args[1]); ok {
+		return order == 0, nil
+	}
+	return equal(args[0], args[1]), nil
+}
 
 func coalesce(_ *Evaluator, args []any) (any, error) {
 	for _, arg := range args {
@@ -85,20 +126,20 @@ func coalesce(_ *Evaluator, args []any) (any, error) {
 	return nil, nil
 }
 
-// comparison compares two integers or two strings (documented).
+// comparison compares two numbers or two strings (documented).
 func comparison(fits func(c int) bool) Function {
-	return func(_ *Evaluator, args []any) (any, error) {
-		switch a := args[0].(type) {
-		case int64:
-			if b, ok := args[1].(int64); ok {
-				return fits(cmp.Compare(a, b)), nil
-			}
-		case string:
-			if b, ok := args[1].(string); ok {
-				return fits(cmp.Compare(a, b)), nil
-			}
+	return func(e *Evaluator, args []any) (any, error) {
+		if order, ok := e.compareNumbers(args[0], args[1]); ok {
+			return fits(order), nil
 		}
-		return nil, expects("two integers or two strings")
+		s, err := stringsOf(args)
+		switch {
+		case err != nil:
+			return nil, expects("two numbers or two strings")
+		case e.Legacy:
+			return fits(cmp.Compare(s[0], s[1])), nil
+		}
+		return fits(collate(s[0], s[1])), nil
 	}
 }
 
@@ -115,12 +156,15 @@ func integersOf(args []any) ([]int64, error) {
 }
 
 func arithmeticOf(operator byte) Function {
-	return func(_ *Evaluator, args []any) (any, error) {
+	return func(e *Evaluator, args []any) (any, error) {
 		list, err := integersOf(args)
 		if err != nil {
 			return nil, err
 		}
 		a, b := list[0], list[1]
+		if overflows(operator, a, b) && !e.Legacy {
+			return nil, expects("a result that fits in a 64-bit integer")
+		}
 		switch operator {
 		case '+':
 			return a + b, nil
@@ -137,6 +181,18 @@ func arithmeticOf(operator byte) Function {
 		}
 		return a % b, nil
 	}
+}
+
+func overflows(operator byte, a, b int64) bool {
+	switch operator {
+	case '+':
+		return (a+b > a) != (b > 0)
+	case '-':
+		return (a-b < a) != (b > 0)
+	case '*':
+		return a != 0 && (a*b/a != b || a == -1 && b == math.MinInt64)
+	}
+	return false
 }
 
 // extreme returns min for -1 and max for 1: of integers or of an array of them (documented).

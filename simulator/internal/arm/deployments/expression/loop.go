@@ -1,5 +1,7 @@
 package expression
 
+import "strings"
+
 // Loop is an iteration that expressions are within.
 type Loop struct {
 	Name  string
@@ -24,6 +26,10 @@ func (e *Evaluator) In(loop *Loop, do func() error) error {
 
 // Count returns the iterations of a loop: at most 800, and not fewer than 0 (documented).
 func (e *Evaluator) Count(v any) (int64, error) {
+	if !e.Legacy {
+		defer func(early, counting bool) { e.Early, e.Counting = early, counting }(e.Early, e.Counting)
+		e.Early, e.Counting = false, true // a count that is not known yet returns ErrLater
+	}
 	v, err := e.Expand(v)
 	if err != nil {
 		return 0, err
@@ -41,14 +47,14 @@ func (e *Evaluator) Count(v any) (int64, error) {
 }
 
 // propertyLoops returns the loops in a member copy of an object.
-func propertyLoops(name string, v any) ([]any, bool) {
+func (e *Evaluator) propertyLoops(name string, v any) ([]any, bool) {
 	loops, ok := v.([]any)
-	if name != "copy" || !ok || len(loops) == 0 {
+	if !e.SameName(name, "copy") || !ok || len(loops) == 0 {
 		return nil, false
 	}
 	for _, v := range loops {
 		loop, _ := v.(*Object)
-		if _, ok := loop.Get("count"); !ok || loop.Text("name") == "" {
+		if _, ok := e.Field(loop, "count"); !ok || e.FieldText(loop, "name") == "" {
 			return nil, false
 		}
 	}
@@ -59,8 +65,14 @@ func propertyLoops(name string, v any) ([]any, bool) {
 func (e *Evaluator) loops(loops []any, out *Object) error {
 	for _, v := range loops {
 		loop, _ := v.(*Object)
-		name := loop.Text("name")
+		name, err := e.LoopName(loop)
+		if err != nil {
+			return err
+		}
 		values, err := e.Repeat(name, loop)
+		if e.skips(err) {
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -71,12 +83,12 @@ func (e *Evaluator) loops(loops []any, out *Object) error {
 
 // Repeat returns the values of the input of a loop with its count.
 func (e *Evaluator) Repeat(name string, loop *Object) ([]any, error) {
-	sent, _ := loop.Get("count")
+	sent, _ := e.Field(loop, "count")
 	count, err := e.Count(sent)
 	if err != nil {
 		return nil, err
 	}
-	input, _ := loop.Get("input")
+	input, _ := e.Field(loop, "input")
 	values := make([]any, count)
 	for i := range count {
 		err := e.In(&Loop{Name: name, Index: i, Property: true}, func() (err error) {
@@ -110,7 +122,7 @@ func copyIndex(e *Evaluator, args []any) (any, error) {
 		}
 	}
 	for loop := e.loop; loop != nil; loop = loop.outer {
-		if named && loop.Name == name {
+		if named && e.SameName(loop.Name, name) {
 			found = loop
 			break
 		}
@@ -125,4 +137,36 @@ func copyIndex(e *Evaluator, args []any) (any, error) {
 		return nil, Errorf("The template function 'copyIndex' has an invalid argument. The provided copy name '%s' doesn't exist in the resource.", shorten(name))
 	}
 	return nil, Errorf("The template function 'copyIndex' is not expected at this location. The function can only be used in a resource with copy specified.")
+}
+
+// LoopName returns the name of a loop, which can be an expression.
+func (e *Evaluator) LoopName(loop *Object) (string, error) {
+	name := e.FieldText(loop, "name")
+	if e.Legacy || !IsExpression(name) {
+		return name, nil
+	}
+	v, err := e.Text(name)
+	name, ok := v.(string)
+	if err == nil && !ok {
+		err = Errorf("The name of a copy loop must be a string, not '%s'.", TypeName(v))
+	}
+	return name, err
+}
+
+// SameName reports whether two keywords or loop names are equal. Azure ignores their case.
+func (e *Evaluator) SameName(a, b string) bool { return a == b || !e.Legacy && strings.EqualFold(a, b) }
+
+// Field returns the value of a keyword such as count, in any letter case.
+func (e *Evaluator) Field(o *Object, keyword string) (any, bool) {
+	if e.Legacy {
+		return o.Get(keyword)
+	}
+	return o.Find(keyword)
+}
+
+// FieldText is like Field, but returns "" unless the value is a string.
+func (e *Evaluator) FieldText(o *Object, keyword string) string {
+	v, _ := e.Field(o, keyword)
+	text, _ := v.(string)
+	return text
 }

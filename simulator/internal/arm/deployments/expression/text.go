@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -47,12 +48,16 @@ func rendered(v any) string {
 
 func toText(_ *Evaluator, args []any) (any, error) { return rendered(args[0]), nil }
 
-func fromJSON(_ *Evaluator, args []any) (any, error) {
+func fromJSON(e *Evaluator, args []any) (any, error) {
 	list, err := stringsOf(args)
 	if err != nil {
 		return nil, err
 	}
-	v, err := Decode([]byte(list[0]))
+	text := []byte(list[0])
+	if !e.Legacy {
+		text = standardize(text, true)
+	}
+	v, err := Decode(text)
 	if err != nil {
 		return nil, expects("a string with JSON")
 	}
@@ -60,9 +65,12 @@ func fromJSON(_ *Evaluator, args []any) (any, error) {
 }
 
 // concat joins strings and numbers, or arrays (documented).
-func concat(_ *Evaluator, args []any) (any, error) {
+func concat(e *Evaluator, args []any) (any, error) {
 	if _, ok := args[0].([]any); ok {
-		var out []any
+		out := []any{}
+		if e.Legacy {
+			out = nil
+		}
 		for _, arg := range args {
 			list, ok := arg.([]any)
 			if !ok {
@@ -83,9 +91,12 @@ func concat(_ *Evaluator, args []any) (any, error) {
 	return out.result()
 }
 
-// format fills in {0} and {0:D3}; two braces are one (documented, as in .NET; its other formats
-// are not simulated).
-func format(_ *Evaluator, args []any) (any, error) {
+// format fills in items such as {0} and {0:D3}; two braces are one (documented, as in .NET).
+func format(e *Evaluator, args []any) (any, error) {
+	filled := formatArgument
+	if e.Legacy {
+		filled = legacyFormatArgument
+	}
 	rest, ok := args[0].(string)
 	if !ok {
 		return nil, expects("a string with places for values")
@@ -119,28 +130,6 @@ func format(_ *Evaluator, args []any) (any, error) {
 	}
 	out.add(rest)
 	return out.result()
-}
-
-// filled returns the text for what is within one pair of braces.
-func filled(place string, args []any) (string, error) {
-	index, how, formatted := strings.Cut(place, ":")
-	n, err := strconv.Atoi(strings.TrimSpace(index))
-	if err != nil || n < 0 {
-		return "", &NotSimulatedError{"The format '{" + shorten(place) + "}'"}
-	}
-	if n >= len(args) {
-		return "", expects("a value for each place in braces")
-	}
-	value := rendered(args[n])
-	if !formatted {
-		return value, nil
-	}
-	digits, err := strconv.Atoi("0" + strings.TrimLeft(how, "dD"))
-	number, ok := args[n].(int64)
-	if !ok || err != nil || !strings.HasPrefix(strings.ToUpper(how), "D") || digits > 99 || number < 0 {
-		return "", &NotSimulatedError{"The format '{" + shorten(place) + "}'"}
-	}
-	return strings.Repeat("0", max(0, digits-len(value))) + value, nil
 }
 
 var (
@@ -179,13 +168,16 @@ func hashed(list []string) []byte {
 	return sum[:]
 }
 
-func replace(_ *Evaluator, args []any) (any, error) {
+func replace(e *Evaluator, args []any) (any, error) {
 	s, err := stringsOf(args)
 	if err != nil {
 		return nil, err
 	}
-	if s[1] == "" {
+	switch {
+	case s[1] == "" && e.Legacy:
 		return s[0], nil
+	case s[1] == "":
+		return nil, expects("a string to replace that is not empty")
 	}
 	if n := strings.Count(s[0], s[1]); n > 0 && len(s[2]) > mostValue/n {
 		return nil, errLong()
@@ -194,13 +186,13 @@ func replace(_ *Evaluator, args []any) (any, error) {
 }
 
 // substring counts characters, from 0.
-func substring(_ *Evaluator, args []any) (any, error) {
+func substring(e *Evaluator, args []any) (any, error) {
 	s, ok := args[0].(string)
 	bounds, err := integersOf(args[1:])
 	if !ok || err != nil {
 		return nil, expects("a string, a start and a length")
 	}
-	count := int64(utf8.RuneCountInString(s))
+	count := e.textLength(s)
 	start, n := bounds[0], count-bounds[0]
 	if len(bounds) == 2 {
 		n = bounds[1]
@@ -208,15 +200,46 @@ func substring(_ *Evaluator, args []any) (any, error) {
 	if start < 0 || n < 0 || start > count || n > count-start {
 		return nil, Errorf("The template language function 'substring' parameters are out of range: start '%d', length '%d' of a string with '%d' characters.", start, n, count)
 	}
-	return characters(s, start, n), nil
+	return e.characters(s, start, n), nil
+}
+
+// textLength returns the length of s in UTF-16 code units, which are the characters of .NET.
+func (e *Evaluator) textLength(s string) (n int64) {
+	for _, r := range s {
+		if n++; utf16.RuneLen(r) == 2 && !e.Legacy {
+			n++
+		}
+	}
+	return n
 }
 
 // characters returns n characters of s from start on, or as many as there are.
-func characters(s string, start, n int64) string {
-	runes := []rune(s)
-	start = min(max(start, 0), int64(len(runes)))
-	return string(runes[start : start+min(max(n, 0), int64(len(runes))-start)])
+func (e *Evaluator) characters(s string, start, n int64) string {
+	if e.Legacy {
+		return string(clamped([]rune(s), start, n))
+	}
+	return string(utf16.Decode(clamped(utf16.Encode([]rune(s)), start, n)))
 }
+
+func clamped[T any](list []T, start, n int64) []T {
+	start = min(max(start, 0), int64(len(list)))
+	return list[start : start+min(max(n, 0), int64(len(list))-start)]
+}
+
+// like matches a pattern in which * stands for any characters. It ignores case (documented).
+var like = onStrings(func(s []string) any {
+	rest, parts := strings.ToLower(s[0]), strings.Split(strings.ToLower(s[1]), "*")
+	if len(parts) == 1 {
+		return rest == parts[0]
+	}
+	rest, ok := strings.CutPrefix(rest, parts[0])
+	for _, part := range parts[1 : len(parts)-1] {
+		if ok {
+			_, rest, ok = strings.Cut(rest, part)
+		}
+	}
+	return ok && strings.HasSuffix(rest, parts[len(parts)-1])
+})
 
 // split splits at a delimiter, or at each of an array of them (documented).
 func split(_ *Evaluator, args []any) (any, error) {
@@ -261,7 +284,7 @@ func split(_ *Evaluator, args []any) (any, error) {
 	}
 }
 
-func join(_ *Evaluator, args []any) (any, error) {
+func join(e *Evaluator, args []any) (any, error) {
 	list, ok := args[0].([]any)
 	delimiter, isText := args[1].(string)
 	if !ok || !isText {
@@ -272,20 +295,23 @@ func join(_ *Evaluator, args []any) (any, error) {
 		if i > 0 && !out.add(delimiter) {
 			break
 		}
+		if _, ok := text(v); !ok && !e.Legacy {
+			return nil, expects("an array of strings, integers and booleans, not '" + TypeName(v) + "'")
+		}
 		out.add(rendered(v))
 	}
 	return out.result()
 }
 
 // padLeft puts characters, spaces by default, before a text until it has a length (documented).
-func padLeft(_ *Evaluator, args []any) (any, error) {
+func padLeft(e *Evaluator, args []any) (any, error) {
 	s, ok := text(args[0])
 	length, isCount := args[1].(int64)
 	fill := " "
 	if len(args) == 3 {
 		fill, _ = text(args[2])
 	}
-	if !ok || !isCount || length > 16 || utf8.RuneCountInString(fill) != 1 {
+	if !ok || !isCount || length > 16 || length < 0 && !e.Legacy || utf8.RuneCountInString(fill) != 1 {
 		return nil, expects("a string, a length of at most 16 and one character")
 	}
 	return strings.Repeat(fill, max(0, int(length)-utf8.RuneCountInString(s))) + s, nil
@@ -299,10 +325,13 @@ func uriComponent(_ *Evaluator, args []any) (any, error) {
 	return strings.ReplaceAll(url.QueryEscape(s), "+", "%20"), nil
 }
 
-func fromBase64(_ *Evaluator, args []any) (any, error) {
-	s, _ := args[0].(string)
+func fromBase64(e *Evaluator, args []any) (any, error) {
+	s, ok := args[0].(string)
+	if !e.Legacy {
+		s = strings.Join(strings.Fields(s), "")
+	}
 	decoded, err := base64.StdEncoding.DecodeString(s)
-	if err != nil {
+	if err != nil || !ok && !e.Legacy {
 		return nil, expects("a text in base64")
 	}
 	return string(decoded), nil

@@ -7,77 +7,84 @@ import (
 	"time"
 )
 
-// standardForms are .NET's standard formats of a time that templates use (documented there).
-var standardForms = map[string]string{
-	"d": "01/02/2006", "o": "2006-01-02T15:04:05.0000000Z", "O": "2006-01-02T15:04:05.0000000Z", "s": "2006-01-02T15:04:05",
-	"u": "2006-01-02 15:04:05Z", "R": "Mon, 02 Jan 2006 15:04:05 GMT", "r": "Mon, 02 Jan 2006 15:04:05 GMT",
+// defaultTimeFormat is the format of dateTimeAdd and dateTimeFromEpoch (recorded).
+const defaultTimeFormat = "yyyy-MM-ddTHH:mm:ssZ"
+
+// timeLayouts are the accepted forms of a time argument. A time without an offset is in UTC.
+var timeLayouts = []string{
+	time.RFC3339Nano, "20060102T150405Z", "2006-01-02 15:04:05Z07:00", "2006-01-02T15:04:05", time.DateTime, "2006-01-02T15:04Z07:00", "2006-01-02T15:04", time.DateOnly,
+	"1/2/2006", "1/2/2006 15:04:05", "1/2/2006 3:04:05 PM", "Mon, 02 Jan 2006 15:04:05 GMT",
 }
 
-// customForms are the parts of .NET's custom formats, the longer ones first.
-var customForms = strings.NewReplacer(
-	"yyyy", "2006", "yy", "06", "MMMM", "January", "MMM", "Jan", "MM", "01", "M", "1", "dddd", "Monday", "ddd", "Mon", "dd", "02", "d", "2",
-	"HH", "15", "hh", "03", "h", "3", "mm", "04", "m", "4", "ss", "05", "s", "5", "fffffff", "0000000", "fff", "000", "tt", "PM", "'", "",
-)
-
-// FormatTime formats a time as .NET does.
-func FormatTime(t time.Time, form string) string {
-	if standard := standardForms[form]; standard != "" {
-		return t.UTC().Format(standard)
-	}
-	return t.UTC().Format(customForms.Replace(form))
-}
-
-var timeForms = []string{time.RFC3339Nano, "20060102T150405Z", "2006-01-02 15:04:05Z", "2006-01-02T15:04:05", time.DateOnly}
-
-func timeOf(v any) (time.Time, error) {
+func (e *Evaluator) timeOf(v any) (time.Time, error) {
 	s, _ := v.(string)
-	for _, form := range timeForms {
-		if t, err := time.Parse(form, s); err == nil {
+	layouts := timeLayouts
+	if e.Legacy {
+		layouts = legacyTimeLayouts
+	}
+	for _, layout := range layouts {
+		if t, err := time.ParseInLocation(layout, s, time.UTC); err == nil {
 			return t, nil
 		}
 	}
 	return time.Time{}, expects("a time, not '" + shorten(s) + "'")
 }
 
-// isoDuration is a duration of ISO 8601: P1Y2M3DT4H5M6S.
-var isoDuration = regexp.MustCompile(`^(-?)P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$`)
+// isoDuration matches an ISO 8601 duration such as P1Y2M3DT4H5M6.5S. Azure does not accept weeks.
+var isoDuration = regexp.MustCompile(`^(-?)P(?:(\d{1,9})Y)?(?:(\d{1,9})M)?(?:(\d{1,9})D)?(?:T(?:(\d{1,9})H)?(?:(\d{1,9})M)?(?:(\d{1,10})(\.\d+)?S)?)?$`)
 
-// dateTimeAdd adds a duration to a time. A year has 365 days and a month 30 (documented).
-func dateTimeAdd(_ *Evaluator, args []any) (any, error) {
-	t, err := timeOf(args[0])
+// addDuration adds an ISO 8601 duration to t. A year has 365 days and a month has 30 days
+// (documented), but 12 months count as a year. It reports false if the duration is invalid or the
+// result is outside the years 1 to 9999.
+func addDuration(t time.Time, duration string) (time.Time, bool) {
+	parts := isoDuration.FindStringSubmatch(duration)
+	if parts == nil || strings.HasSuffix(duration, "P") || strings.HasSuffix(duration, "T") {
+		return t, false
+	}
+	number := func(i int) int64 {
+		n, _ := strconv.ParseInt(parts[i], 10, 64) // zero if the part is absent
+		return n
+	}
+	days := (number(2)+number(3)/12)*365 + number(3)%12*30 + number(4)
+	seconds := ((days*24+number(5))*60+number(6))*60 + number(7)
+	fraction, _ := time.ParseDuration("0" + parts[8] + "s")
+	if parts[1] == "-" {
+		seconds, fraction = -seconds, -fraction
+	}
+	t = time.Unix(t.Unix()+seconds, int64(t.Nanosecond())).Add(fraction).In(t.Location())
+	return t, t.Year() >= 1 && t.Year() <= 9999
+}
+
+func dateTimeAdd(e *Evaluator, args []any) (any, error) {
+	t, err := e.timeOf(args[0])
 	if err != nil {
 		return nil, err
 	}
+	add := addDuration
+	if e.Legacy {
+		add = legacyAddDuration
+	}
 	duration, _ := args[1].(string)
-	parts := isoDuration.FindStringSubmatch(duration)
-	if parts == nil {
+	t, ok := add(t, duration)
+	if !ok {
 		return nil, expects("a duration such as PT1H, not '" + shorten(duration) + "'")
 	}
-	const day = 24 * time.Hour
-	sum := time.Duration(0)
-	for i, unit := range []time.Duration{365 * day, 30 * day, 7 * day, day, time.Hour, time.Minute, time.Second} {
-		n, _ := strconv.Atoi(parts[i+2]) // "" is 0
-		sum += time.Duration(n) * unit
-	}
-	if parts[1] == "-" {
-		sum = -sum
-	}
-	form := "yyyy-MM-ddTHH:mm:ssZ" // recorded
+	format := defaultTimeFormat
 	if len(args) == 3 {
-		form, _ = args[2].(string)
+		format, _ = args[2].(string)
 	}
-	return FormatTime(t.Add(sum), form), nil
+	return e.formatTime(t, format, "-07:00")
 }
 
-func dateTimeToEpoch(_ *Evaluator, args []any) (any, error) {
-	t, err := timeOf(args[0])
+func dateTimeToEpoch(e *Evaluator, args []any) (any, error) {
+	t, err := e.timeOf(args[0])
 	return t.Unix(), err
 }
 
-func dateTimeFromEpoch(_ *Evaluator, args []any) (any, error) {
+func dateTimeFromEpoch(e *Evaluator, args []any) (any, error) {
 	seconds, ok := args[0].(int64)
 	if !ok {
 		return nil, expects("a number of seconds")
 	}
-	return FormatTime(time.Unix(seconds, 0), "yyyy-MM-ddTHH:mm:ssZ"), nil
+	return e.FormatTime(time.Unix(seconds, 0), defaultTimeFormat)
 }

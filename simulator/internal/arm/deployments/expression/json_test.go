@@ -1,4 +1,4 @@
-package deployments
+package expression
 
 import (
 	"bytes"
@@ -15,11 +15,16 @@ func TestStrictJSON(t *testing.T) {
 		"{\"a\": 1 // one: 1\n}":                  `{"a": 1 }`,
 		`{/* a: "b" */"c": "/* d */ // e:"}`:      `{"c": "/* d */ // e:"}`,
 		"{b: \"one\r\ntwo \\\" three\"}":          `{"b": "one\r\ntwo \" three"}`,
+		`{"a": [1, 2,], "b": ",]",}`:              `{"a": [1, 2 ], "b": ",]" }`,
+		"[1, // one\n]":                           `[1  ]`,
+		`[,]`:                                     `[,]`,
+		`[1,,]`:                                   `[1,,]`,
+		"{\"a\": \"\t\"}":                         `{"a": "\u0009"}`,
 		`{b: "cut`:                                `{"b": "cut`,
 		`{b: "cut\`:                               `{"b": "cut\`,
 		`{b: /* cut`:                              `{"b": `,
 	} {
-		if got := string(strictJSON([]byte(text))); got != want {
+		if got := string(StrictJSON([]byte(text))); got != want {
 			t.Errorf("%s\ngives %s\nwant  %s", text, got, want)
 		}
 	}
@@ -30,7 +35,7 @@ func FuzzStrictJSON(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		once := strictJSON(bytes.Clone(text))
+		once := StrictJSON(bytes.Clone(text))
 		if json.Valid(text) && !bytes.Equal(once, text) {
 			t.Errorf("JSON has changed: %q, was %q", once, text)
 		}
