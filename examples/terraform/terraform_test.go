@@ -13,8 +13,8 @@ import (
 	"testing"
 )
 
-// provider is a Terraform provider that runs unmodified. CI has none, because they take
-// minutes to build.
+// provider is a Terraform provider that runs unmodified. CI has azurerm, which conda-forge
+// provides prebuilt.
 type provider struct {
 	source   string
 	variable string // names the folder of its binary in the environment
@@ -22,7 +22,7 @@ type provider struct {
 }
 
 var (
-	azurerm   = provider{"hashicorp/azurerm", "TIDBPRIVATELINK_AZURERM", "the commit 233fae580791926 of 2026-08-24"}
+	azurerm   = provider{"hashicorp/azurerm", "TIDBPRIVATELINK_AZURERM", "4.74.0"}
 	azapi     = provider{"Azure/azapi", "TIDBPRIVATELINK_AZAPI", "1.15.0"}
 	tidbcloud = provider{"tidbcloud/tidbcloud", "TIDBPRIVATELINK_TIDBCLOUD", "0.4.10"}
 )
@@ -35,14 +35,15 @@ func (p provider) folder(t *testing.T) string {
 	if folder == "" {
 		t.Skipf("NOT RUN, no configuration was applied: set %s to the folder of a %s binary, version %s, as terraform init downloads it", p.variable, binary, p.version)
 	}
-	if _, err := os.Stat(filepath.Join(folder, binary)); err != nil {
-		t.Fatalf("%s: %v", p.variable, err) // whoever set it wants the test
+	// The name of a released binary ends with its version.
+	if found, _ := filepath.Glob(filepath.Join(folder, binary+"*")); len(found) == 0 {
+		t.Fatalf("%s: %s does not contain %s", p.variable, folder, binary) // whoever set it wants the test
 	}
 	return folder
 }
 
 // TestTerraform applies each configuration over TLS, checks that a plan then finds nothing
-// to change, and destroys everything.
+// to change, does the same for its update if it has one, and destroys everything.
 func TestTerraform(t *testing.T) {
 	t.Parallel()
 	terraform, err := exec.LookPath("terraform")
@@ -50,10 +51,10 @@ func TestTerraform(t *testing.T) {
 		t.Skipf("NOT RUN, no configuration was applied: %v: install terraform", err)
 	}
 	for _, c := range []configuration{
-		{"azurerm", []provider{azurerm}, []string{"main.tf", "testdata/more.tf"}, nil},
-		{"foursteps", []provider{azurerm, tidbcloud}, []string{"foursteps/main.tf"}, nil},
+		{"azurerm", []provider{azurerm}, []string{"main.tf", "testdata/more.tf"}, nil, "testdata/update_override.tf"},
+		{"foursteps", []provider{azurerm, tidbcloud}, []string{"foursteps/main.tf"}, nil, ""},
 		// azapi's SDK asks a host of Microsoft's about every authority but those of AD FS.
-		{"azapi", []provider{azapi}, []string{"testdata/azapi/main.tf"}, []string{"ARM_TENANT_ID=adfs"}},
+		{"azapi", []provider{azapi}, []string{"testdata/azapi/main.tf"}, []string{"ARM_TENANT_ID=adfs"}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -67,6 +68,7 @@ type configuration struct {
 	providers []provider
 	files     []string
 	env       []string // what it needs beyond what the command exports
+	update    string   // a file that is added after the first apply, or ""
 }
 
 func (c *configuration) run(t *testing.T, terraform string) {
@@ -75,12 +77,15 @@ func (c *configuration) run(t *testing.T, terraform string) {
 	for _, p := range c.providers {
 		fmt.Fprintf(&overrides, "    %q = %q\n", p.source, p.folder(t))
 	}
-	for _, file := range c.files {
+	add := func(file string) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		write(t, filepath.Join(work, filepath.Base(file)), string(text))
+	}
+	for _, file := range c.files {
+		add(file)
 	}
 	settings := filepath.Join(work, "terraform.rc")
 	write(t, settings, "provider_installation {\n  dev_overrides {\n"+overrides.String()+"  }\n  direct {}\n}\n")
@@ -96,17 +101,23 @@ func (c *configuration) run(t *testing.T, terraform string) {
 			env = append(env, "TF_VAR_"+variable+"="+value)
 		}
 	}
-	for _, args := range [][]string{
-		{"apply", "-auto-approve"},
-		{"plan", "-detailed-exitcode"}, // exits with 2 if there is something to change
-		{"destroy", "-auto-approve"},
-	} {
+	run := func(args ...string) {
 		command := exec.CommandContext(t.Context(), terraform, append(args, "-no-color")...)
 		command.Dir, command.Env = work, env
 		if out, err := command.CombinedOutput(); err != nil {
 			t.Fatalf("terraform %s: %v\n%s", args[0], err, out)
 		}
 	}
+	apply := func() {
+		run("apply", "-auto-approve")
+		run("plan", "-detailed-exitcode") // exits with 2 if there is something to change
+	}
+	apply()
+	if c.update != "" {
+		add(c.update)
+		apply()
+	}
+	run("destroy", "-auto-approve")
 }
 
 // serve runs the simulator's command until the test ends, and returns the environment

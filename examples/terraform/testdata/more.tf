@@ -70,13 +70,15 @@ resource "azurerm_private_dns_zone" "zone" {
   resource_group_name = azurerm_resource_group.network.name
 }
 resource "azurerm_private_dns_zone_virtual_network_link" "link" {
-  name                = "link"
-  private_dns_zone_id = azurerm_private_dns_zone.zone.id
-  virtual_network_id  = azurerm_virtual_network.network.id
+  name                  = "link"
+  resource_group_name   = azurerm_resource_group.network.name
+  private_dns_zone_name = azurerm_private_dns_zone.zone.name
+  virtual_network_id    = azurerm_virtual_network.network.id
 }
 resource "azurerm_private_dns_a_record" "a" {
   name                = "tidb"
-  private_dns_zone_id = azurerm_private_dns_zone.zone.id
+  resource_group_name = azurerm_resource_group.network.name
+  zone_name           = azurerm_private_dns_zone.zone.name
   ttl                 = 300
   records             = [azurerm_private_endpoint.tidb.private_service_connection[0].private_ip_address]
 }
