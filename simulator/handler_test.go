@@ -208,7 +208,7 @@ func TestJournalByNumber(t *testing.T) {
 			t.Errorf("%s: %v %d, want %s", target, numbers, first, want)
 		}
 	}
-	if status, text := p.call("GET", "journal/5", ""); status != 200 || !strings.Contains(text, `"Number":5`) || !strings.Contains(text, `"ResponseBody":"{\"code\":49900001`) {
+	if status, text := p.call("GET", "journal/5", ""); status != 200 || !strings.Contains(text, `"Number":5`) || !strings.Contains(text, `"ResponseBody":"{\"code\":401`) {
 		t.Errorf("entry 5: %d %s", status, text)
 	}
 	for target, want := range map[string]int{"journal/2": 404, "journal/6": 404, "journal/0": 404, "journal/x": 400, "journal?after=-1": 400, "journal?after=x": 400, "journal?format=text&after=1": 400} {

@@ -165,7 +165,7 @@ func PossibleClusterActivities() []ClusterActivity {
 }
 
 // SetClusterActivities replaces a cluster's activities. A new cluster has none. While a
-// cluster has an activity, pausing it fails with status 400 and code 9 (FAILED_PRECONDITION).
+// cluster has an activity, pausing it fails with status 400 and a message that names the activity.
 // The failure is documented, and the form of the response is assumed. Activities have no other
 // effect. It returns a [*CommandError] if the cluster or an activity is unknown.
 func (s *Simulator) SetClusterActivities(clusterID string, activities ...ClusterActivity) error {

@@ -424,8 +424,8 @@ func TestClusterActivities(t *testing.T) {
 			w.Sim = loaded
 			status, reply := callCluster(w, "POST", ":pauseCluster")
 			message, _ := reply["message"].(string)
-			if status != 400 || reply["code"] != 9. || !strings.Contains(message, string(activity)) || clusterState(w) != "ACTIVE" {
-				t.Errorf("pausing: %d %v, the cluster is %s; want 400 with the code 9 and the activity", status, reply, clusterState(w))
+			if status != 400 || reply["code"] != 400. || !strings.Contains(message, string(activity)) || clusterState(w) != "ACTIVE" {
+				t.Errorf("pausing: %d %v, the cluster is %s; want 400 with the activity", status, reply, clusterState(w))
 			}
 			if err := w.Sim.SetClusterActivities(w.Cluster.ClusterID); err != nil {
 				t.Fatal(err)

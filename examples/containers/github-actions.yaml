@@ -1,7 +1,7 @@
 # A GitHub Actions job that runs the simulator as a service. Build the image from this repository's
 # Dockerfile and push it to your registry. Then copy this file to .github/workflows.
 #
-# sim.env does not redirect Go SDK clients. Your tests must create their clients with the URL in
+# Your tests must create their clients with package endpointenv or with the URL in
 # PRIVATELINKSIM_URL, or they call the real services. See docs/privatelinksim.md, section "Go".
 name: private link
 on: [push]

@@ -24,8 +24,6 @@ const (
 	formatLabeled  ErrorFormat = "labeled"
 	formatMessage  ErrorFormat = "message"
 	formatTopLevel ErrorFormat = "top-level"
-
-	defaultFormat = formatTopLevel
 )
 
 var errorFormats = []ErrorFormat{formatDetails, formatLabeled, formatMessage, formatTopLevel}

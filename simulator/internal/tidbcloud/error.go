@@ -55,7 +55,7 @@ func (s *State) ErrorBody(status, code int, message string) []byte {
 
 // encodeError returns the response body in the selected format.
 func (s *State) encodeError(err *apiError, requestID string) []byte {
-	format := cmp.Or(s.behavior.ErrorFormat, defaultFormat)
+	format := cmp.Or(s.behavior.ErrorFormat, formatDetails)
 	if format == formatTopLevel {
 		return kernel.Encode(statusWire{err.topLevel, err.message, []detailWire{}})
 	}
