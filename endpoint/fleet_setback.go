@@ -58,8 +58,7 @@ type metSetback struct {
 // responded with 429, because a busy fleet reaches its own limiter every minute.
 func (f *fleet) meet(err error, now time.Time) setback {
 	met := setbackOf(err)
-	var reply *azcore.ResponseError
-	if _, limited := limitedUntil(err); limited && !errors.As(err, &reply) || met == (setback{}) {
+	if selfLimited(err) || met == (setback{}) {
 		return setback{}
 	}
 	before, known := f.met[met.Origin]
@@ -68,6 +67,13 @@ func (f *fleet) meet(err error, now time.Time) setback {
 	}
 	f.met[met.Origin] = metSetback{before.Since, found(err)}
 	return met
+}
+
+// selfLimited reports whether the client's own rate limiter held back a request to TiDB Cloud.
+func selfLimited(err error) bool {
+	var reply *azcore.ResponseError
+	_, limited := limitedUntil(err)
+	return limited && !errors.As(err, &reply)
 }
 
 // struggles returns the setback that the member encountered in its last step and is still retrying.

@@ -41,7 +41,9 @@ func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool
 		}
 		return r.postpone(unread, trouble, err, stateless)
 	}
-	r.Started = true
+	if r.Started = true; !last.Memory.Started {
+		r.forgetDeletions(last.Result.Endpoint)
+	}
 	if last.Err == nil && r.Doubt.Since.IsZero() && r.endpoint.Snapshot() != last.Result.Endpoint {
 		r.Doubt = doubt{} // a change that failed was confirmed for another state of the endpoint
 	}
@@ -70,6 +72,18 @@ func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool
 		r.describeProgress(&state)
 	}
 	return state, err
+}
+
+// forgetDeletions forgets the deletions of a failed call if the clouds now have a successor of what
+// was deleted. Otherwise the successor would look like a deletion without effect.
+func (r *run) forgetDeletions(before EndpointSnapshot) {
+	now := r.endpoint.Snapshot()
+	if now.ProvisioningState != "" && now.NetworkInterfaceID != before.NetworkInterfaceID {
+		r.Begun.remove = false
+	}
+	if now.Connection.Status.registered() && now.Connection.ID != before.Connection.ID {
+		r.Begun.unregister = false
+	}
 }
 
 // tagsAgain is how long Reconcile waits before it repeats a tag update that Azure does not show.
@@ -133,13 +147,16 @@ func (r *run) postpone(state reconcileState, trouble doubt, err error, stateless
 		}
 		state.Trouble, result.After = trouble, max(min(pause, maxAsked), time.Second)
 		result.Since, result.Looks = now, 1
-		return state, state.Err.load()
+		if selfLimited(err) {
+			return state, state.Err.load() // routine pacing must not make a confirmed error come and go
+		}
+		return state, nil
 	}
 	trouble.add("failed", now)
 	state.Trouble, result.Since, result.Looks = trouble, trouble.Since, trouble.Looks
 	result.After = max(trouble.pause(span, now), min(asked(err), maxAsked))
 	if !stateless && !trouble.confirmed(span, now) {
-		return state, state.Err.load() // a failed read does not show that a confirmed problem is gone
+		return state, nil // an earlier error may be out of date; the next successful read repeats it if not
 	}
 	state.Trouble, result.Since, result.Looks, result.Message = trouble.settled(), time.Time{}, 0, ""
 	result.After = r.afterFailure(err)
