@@ -103,6 +103,9 @@ func (a *app) again() (flags []string) {
 	if a.profile != "" {
 		flags = append(flags, "--profile", a.profile)
 	}
+	if a.scenario != "" {
+		flags = append(flags, "--scenario", a.scenario)
+	}
 	if a.simulator.on {
 		flag := "--simulator"
 		if a.simulator.file != "" {

@@ -22,7 +22,7 @@ const offerStateTime = 2 * time.Second
 // it returns no suggestions on an error.
 func (a *app) offer(find func(ctx context.Context, s *session) []string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		if len(args) > 0 {
+		if len(args) > 0 || a.applyScenarioFlag(c.Flags()) != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		a.asks, a.quiet, a.debug, a.log = false, true, false, io.Discard

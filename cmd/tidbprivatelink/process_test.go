@@ -144,7 +144,7 @@ func TestCredentials(t *testing.T) {
 	connect := []string{"connect", "orders", "--subnet", subnet}
 	command(t, env, "Pause", "") // so the endpoint is still Pending for the plan, however late that runs
 	code, log := signalAt(t, process(t, env, connect...), "accept", os.Interrupt, func(line string) {
-		if strings.HasSuffix(line, "Updating") {
+		if strings.Contains(line, "Updating") {
 			command(t, env, "Advance", `{"duration":"1m"}`)
 		}
 	})

@@ -33,7 +33,8 @@ DefaultAzureCredential supports also works.
 To try a command without an account, add --simulator. Both clouds are then simulated in this
 process, 100 times faster than real time. The simulator starts with one cluster and two endpoints:
 "connected" is Active, and "forgotten" has not been accepted in TiDB Cloud. Use --simulator=FILE to
-keep the simulator state between commands.
+keep the simulator state between commands, and --scenario to start from your own clusters, networks
+and endpoints.
 
 Results are printed to stdout. Progress, prompts and errors are printed to stderr. On a terminal,
 tables are shortened to fit. Piped output always has full resource IDs.`,
@@ -57,6 +58,7 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 	flags.BoolVar(&a.debug, "debug", false, "Log each HTTP request to stderr, without credentials or bodies")
 	flags.Var(&a.simulator, "simulator", "Use the built-in simulator instead of the real clouds, optionally with a state `file`")
 	flags.Lookup("simulator").NoOptDefVal = newWorld
+	flags.StringVar(&a.scenario, "scenario", "", "Start the simulator from this YAML or JSON scenario `file` (implies --simulator)")
 	flags.BoolP("help", "h", false, "Show help for the command")
 	root.Flags().BoolP("version", "v", false, "Print the version")
 	complete(root, "output", formats())

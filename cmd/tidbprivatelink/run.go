@@ -31,6 +31,7 @@ type app struct {
 	debug     bool
 	profile   string
 	simulator simulatorFlag
+	scenario  string
 	// sampleNetworks adds the virtual networks of fleetExample to a new simulator. Only fleet sets
 	// it, because adding them changes the IDs and host names that are generated afterwards.
 	sampleNetworks bool
@@ -125,6 +126,9 @@ func (a *app) check(c *cobra.Command, _ []string) error {
 	}
 	if a.output == formatWide {
 		a.output, a.wide = formatTable, true
+	}
+	if err := a.applyScenarioFlag(c.Flags()); err != nil {
+		return err
 	}
 	if a.timeout < 0 {
 		return fmt.Errorf("invalid --timeout %s: use a positive duration, or 0 for no timeout", a.timeout)

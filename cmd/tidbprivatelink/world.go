@@ -87,13 +87,19 @@ func (a *app) worldOf(ctx context.Context, file *statefile.File) (*session, erro
 	if err != nil {
 		return nil, err
 	}
+	var subnet string
+	if a.scenario != "" {
+		if sim, subnet, err = a.fromScenario(sim, file != nil); err != nil {
+			return nil, err
+		}
+	}
 	if sim == nil {
 		sim = simulator.New(a.worldOptions(file != nil))
 		if err := a.populate(ctx, sim); err != nil {
 			return nil, err
 		}
 	}
-	return a.connectTo(worldParts(sim, a.clock, file))
+	return a.connectTo(worldParts(sim, a.clock, file, subnet))
 }
 
 // load returns the world that a file holds; nil if there is none.
@@ -124,8 +130,8 @@ func answer(_ context.Context, to simulator.Destination) (net.Conn, error) {
 
 // worldParts are what a session with a simulated world is made of. It sees the
 // network from within.
-func worldParts(sim *simulator.Simulator, clock simulator.Clock, file *statefile.File) parts {
-	account, d := sim.Account(), worldDefaults(sim)
+func worldParts(sim *simulator.Simulator, clock simulator.Clock, file *statefile.File, preferredSubnets ...string) parts {
+	account, d := sim.Account(), worldDefaults(sim).inExistingSubnet(sim, preferredSubnets...)
 	key, _ := tidbcloud.NewCredential(account.APIKey.Public, string(account.APIKey.Private)) // nil is refused later
 	network := sim.Network(d.subnet)
 	return parts{
