@@ -29,11 +29,6 @@ type endpointView struct {
 	Reason            string `json:"reason"` // why the state is not Active
 }
 
-// viewEndpoint takes the node group from what TiDB Cloud lists, else the one given.
-func viewEndpoint(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpointView {
-	return viewEndpointAt(targetOf(group, e), e)
-}
-
 // viewEndpointAt returns the view of an endpoint with its state at a service.
 func viewEndpointAt(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) endpointView {
 	c, group := e.Connection, service.NodeGroup

@@ -85,11 +85,6 @@ func targetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.
 	return endpoint.ServiceSnapshot{NodeGroup: group, ResourceID: e.ServiceID}
 }
 
-// stateOf returns the state of an endpoint that Connect has returned.
-func stateOf(e endpoint.EndpointSnapshot) string {
-	return stateAt(targetOf(e.Connection.NodeGroup, e), e)
-}
-
 // outageWarning returns a warning if an endpoint that needs no further step does not work, as when
 // its cluster is paused.
 func outageWarning(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) []string {

@@ -24,7 +24,7 @@ func TestStateOf(t *testing.T) {
 		stateUnregistered: {ProvisioningState: "Succeeded", ConnectionStatus: privatelink.ConnectionStatusPending},
 	} {
 		e.ServiceID = "service"
-		if got := stateOf(e); got != want {
+		if got := stateAt(endpoint.ServiceSnapshot{ResourceID: e.ServiceID}, e); got != want {
 			t.Errorf("%+v is %s, want %s", e, got, want)
 		}
 	}

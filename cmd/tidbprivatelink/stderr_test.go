@@ -39,7 +39,7 @@ func TestErrorsAsJSON(t *testing.T) {
 }
 
 // goIdentifier matches qualified names, names in CamelCase, and the messages of Go's own packages.
-var goIdentifier = regexp.MustCompile(`\b(strconv|time|endpoint|privatelink|tidbcloud|Spec|Client|main|yaml)\.[A-Z]|\b(Get|List|Create|Delete|Validate)[A-Z]|\b[A-Za-z][a-zG]+(ID|Name|Address|Message|Replacements)\b|\bConcurrency|context (deadline|canceled)|time: `)
+var goIdentifier = regexp.MustCompile(`\b(strconv|time|endpoint|privatelink|tidbcloud|Spec|Client|main|yaml)\.[A-Z]|\b(Get|List|Create|Delete|Validate)[A-Z]|\b[A-Za-z][a-zG]+(ID|Name|Address|Message|Replacements)\b|\bConcurrency|context (deadline|canceled)|time: |clusters clusters`)
 
 func TestMessagesHaveNoGoIdentifiers(t *testing.T) {
 	t.Parallel()

@@ -15,12 +15,15 @@ var idParameter = regexp.MustCompile(`\b(cluster|nodeGroup|[pP]roject|connection
 
 var wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
 
-var contextErrors = strings.NewReplacer(context.DeadlineExceeded.Error(), "timed out", context.Canceled.Error(), "interrupted")
+var rewording = strings.NewReplacer(
+	context.DeadlineExceeded.Error(), "timed out", context.Canceled.Error(), "interrupted",
+	"list clusters clusters:", "list clusters:", "list projects projects:", "list projects:", // the path repeats the method
+)
 
 // withoutGoNames rewrites the parts of a library message that only make sense to Go programmers.
 func withoutGoNames(text string) string {
 	split := func(name string) string { return wordStart.ReplaceAllString(name, "$1 $2") }
 	text = apiMethod.ReplaceAllStringFunc(text, func(name string) string { return strings.ToLower(split(name)) })
 	text = idParameter.ReplaceAllStringFunc(text, func(name string) string { return strings.Replace(strings.ToLower(split(name)), " id ", " ID ", 1) })
-	return contextErrors.Replace(text)
+	return rewording.Replace(text)
 }
