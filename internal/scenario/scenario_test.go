@@ -80,7 +80,9 @@ func TestEverySpellingGivesTheSameState(t *testing.T) {
 		for name, text := range map[string]string{
 			"plain": text, "BOM and CRLF": windows, "CR": strings.ReplaceAll(text, "\n", "\r"),
 			"UTF-16 LE": inUTF16(binary.LittleEndian, windows), "UTF-16 BE": inUTF16(binary.BigEndian, text),
-			"other case": strings.NewReplacer("clusters", "Clusters", "addressPrefix", "address_prefix", "Failed", "FAILED", "PUT", "put", "azure-japaneast", "Japan East").Replace(text),
+			"no-break spaces":                 strings.NewReplacer(": ", ":\u00a0", "  - ", "\u00a0 -\u00a0").Replace(text),
+			"JSON comment and trailing comma": strings.NewReplacer("{\n", "{\n\t// shared by all jobs\n", "]\n}", "],\n}").Replace(text),
+			"other case":                      strings.NewReplacer("clusters", "Clusters", "addressPrefix", "address_prefix", "Failed", "FAILED", "PUT", "put", "azure-japaneast", "Japan East").Replace(text),
 		} {
 			got, err := summary([]byte(text))
 			if diff := cmp.Diff(want, got); err != nil || diff != "" {
@@ -127,7 +129,8 @@ var invalidFiles = map[string]string{
 	"networks:\n- subnets:\n  - name: a\n  - name: a":                      "line 4: virtual network vnet already has a subnet named a",
 	"networks:\n- location: westus\nendpoints:\n- name: a":                 "line 4: the subnet is in westus, but cluster cluster-1 is in eastus2",
 
-	"a: b: c": "line 1: invalid YAML",
+	"```yaml\n{}\n```": "line 1: invalid YAML: the line is a Markdown code fence",
+	"a: b: c":          "line 1: invalid YAML",
 	"clusters:\n- name: a\n\tid: 1\n- name: b":         "line 3: invalid YAML: the line is indented with a tab",
 	"clusters:\n  - name: a\n  - name: b\n id: 1\n#\n": "line 4: invalid YAML",
 	"faults:\n- status: 503\n  path: *a\n- status: 1":  "line 3: invalid YAML",

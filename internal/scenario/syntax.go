@@ -21,8 +21,9 @@ func parseDocument(data []byte) (*yaml.Node, error) {
 		return nil, err
 	}
 	data = bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
-	if json.Valid(data) {
-		data = jsonAsYAML(data)
+	data = noBreakSeparator.ReplaceAllFunc(data, func(found []byte) []byte { return bytes.ReplaceAll(found, []byte("\u00a0"), []byte(" ")) })
+	if uncommented := jsonComment.ReplaceAll(data, nil); looksLikeJSON(uncommented) {
+		data = jsonAsYAML(uncommented)
 	}
 	if err := checkCharacters(data); err != nil {
 		return nil, err
@@ -54,15 +55,23 @@ func parseYAML(data []byte) (documents []*yaml.Node, err error) {
 	}
 }
 
-var jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+var (
+	// Text from web pages can have no-break spaces where YAML requires ordinary spaces.
+	noBreakSeparator = regexp.MustCompile(`(?m)(^[ \x{a0}]*-?|:)[ \x{a0}]*\x{a0}`)
+	jsonComment      = regexp.MustCompile(`(?m)^[ \t]*//.*`)
+	jsonString       = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+)
 
-// jsonAsYAML rewrites what valid JSON may contain and the YAML parser rejects: tabs and escaped
+func looksLikeJSON(data []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) }
+
+// jsonAsYAML rewrites what JSON may contain and the YAML parser rejects: tabs and escaped
 // surrogate pairs. Line numbers do not change.
 func jsonAsYAML(data []byte) []byte {
 	return jsonString.ReplaceAllFunc(bytes.ReplaceAll(data, []byte("\t"), []byte(" ")), func(quoted []byte) []byte {
 		var text string
-		_ = json.Unmarshal(quoted, &text) // the whole file is valid JSON
-		quoted, _ = json.Marshal(text)
+		if bytes.Contains(quoted, []byte(`\`)) && json.Unmarshal(quoted, &text) == nil {
+			quoted, _ = json.Marshal(text) // every string can be encoded
+		}
 		return quoted
 	})
 }
@@ -97,13 +106,16 @@ func syntaxError(data []byte, err error) error {
 	}
 	// In JSON, every shortened file is invalid, but the JSON parser gives an offset.
 	var invalid *json.SyntaxError
-	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) && errors.As(json.Unmarshal(data, new(any)), &invalid) {
+	if looksLikeJSON(data) && errors.As(json.Unmarshal(data, new(any)), &invalid) {
 		before := bytes.TrimRight(data[:invalid.Offset], "\n")
 		return errorAt(1+bytes.Count(before, []byte("\n")), "invalid JSON: %v", invalid)
 	}
 	cause := yamlErrorPrefix.ReplaceAllString(err.Error(), "")
-	if bytes.HasPrefix(bytes.TrimLeft(lines[low-1], " "), []byte("\t")) {
+	switch line := bytes.TrimLeft(lines[low-1], " "); {
+	case bytes.HasPrefix(line, []byte("\t")):
 		cause = "the line is indented with a tab; use spaces"
+	case bytes.HasPrefix(line, []byte("```")):
+		cause = "the line is a Markdown code fence; remove it"
 	}
 	return errorAt(low, "invalid YAML: %s", cause)
 }
