@@ -21,17 +21,17 @@ func (r *run) findElsewhere(ctx context.Context) error {
 	if !mistyped && !ambiguous {
 		return nil
 	}
-	listed, err := r.client.listProject(ctx, r.source.reads(), "")
-	if err != nil && !errors.Is(err, ErrPermission) {
+	listed, err := r.listInAllProjects(ctx)
+	if err != nil {
 		return err
 	}
 	if mistyped {
-		if other := best(listed[r.spec.key()]); other.Status.registered() {
+		if other := best(listed); other.Status.registered() {
 			r.elsewhere = other
 		}
 		return nil
 	}
-	for _, other := range listed[r.spec.key()] {
+	for _, other := range listed {
 		if other.Status != StatusActive || other.NodeGroup.ID == now.service.NodeGroup.ID {
 			continue
 		}
@@ -45,4 +45,24 @@ func (r *run) findElsewhere(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// listInAllProjects returns the endpoint's connections in every project that the API key can read.
+func (r *run) listInAllProjects(ctx context.Context) (connections []Connection, err error) {
+	reads := r.source.reads()
+	projects, err := cached(reads, projectsKey{}, func() ([]string, error) { return r.client.projectIDs(ctx) })
+	if err != nil {
+		return nil, wrap("list projects", "", err)
+	}
+	if len(projects) == 0 {
+		projects = []string{""}
+	}
+	for _, project := range projects {
+		listed, err := r.client.listProject(ctx, reads, project)
+		if err != nil && !errors.Is(err, ErrPermission) {
+			return nil, err
+		}
+		connections = append(connections, listed[r.spec.key()]...)
+	}
+	return connections, nil
 }

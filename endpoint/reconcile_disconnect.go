@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 )
 
 // ReconcileDisconnect performs one step of [Client.Disconnect] without waiting. Use it in a finalizer,
@@ -51,7 +52,7 @@ type ownedEndpoint struct {
 	Spec         Spec   // only what identifies the endpoint, with the ID of the node group
 	Interface    string `json:",omitempty"` // the name of its network interface
 	Registration string `json:",omitempty"`
-	// Cleanup means that another service's endpoint has taken the name, so only the registration is left.
+	// Cleanup means that another endpoint has taken the name, so only the registration is left.
 	Cleanup bool `json:",omitempty"`
 }
 
@@ -95,6 +96,11 @@ func (o ownedEndpoint) target(current Spec) Spec {
 	return spec
 }
 
+// warn adds a warning to the final result.
+func (s *removalState) warn(text string) {
+	s.Warning = strings.TrimPrefix(s.Warning+"; "+text, "; ")
+}
+
 // removed reports whether nothing is left to delete.
 func (s removalState) removed(spec Spec) bool {
 	return len(s.Owned) == 0 && (slices.Contains(s.Removed, spec.key()) || s.HadOwned && spec.validateNames() != nil)
@@ -124,16 +130,22 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	switch {
 	case err == nil && state.Result.Action == ActionNone:
 		if run.hidden {
-			state.Warning = "Azure denies access to " + run.resource() + ", which was treated as deleted; if its resource group still exists, delete the private endpoint there"
+			state.warn("Azure denies access to " + run.resource() + ", which was treated as deleted; if its resource group still exists, delete the private endpoint there")
 		}
 		if owned == nil || !owned.Cleanup {
 			state.Removed = append(slices.Clip(state.Removed), target.key())
 		}
 	case owned == nil || !errors.Is(err, ErrMismatch) || !run.foundAnother():
 		return state, true, err
-	case state.Result.Endpoint.Connection.Status.registered() && !run.situation().verdict(target).targets:
-		owned.Cleanup, state.Removing = true, ""
-		return state, false, nil
+	case state.Result.Endpoint.Connection.Status.registered():
+		v, mine := run.situation().verdict(target), state.Result.Endpoint.Connection.ID == owned.Registration
+		if !v.targets || mine && v.defect == defectOutdated {
+			owned.Cleanup, state.Removing = true, ""
+			return state, false, nil
+		}
+		if mine {
+			state.warn("registration " + owned.Registration + " was not deleted, because another private endpoint now has the ID " + run.resource() + "; if that endpoint does not need it, delete the registration in TiDB Cloud")
+		}
 	}
 	if owned != nil {
 		state.Owned, state.HadOwned = state.Owned[1:], true

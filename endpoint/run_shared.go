@@ -2,10 +2,12 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // cache shares reads between the runs of one fleet step or one PlanAll. Each kind of read has its
@@ -75,6 +77,7 @@ type (
 	validationKey NodeGroupID
 	clusterKey    NodeGroupID
 	projectKey    string
+	projectsKey   struct{}
 )
 
 // resourceGroup identifies an Azure resource group, in lower case.
@@ -97,6 +100,24 @@ func (c *Client) listByEndpoint(ctx context.Context, group NodeGroupID, project 
 // listProject returns all connections of a project.
 func (c *Client) listProject(ctx context.Context, reads *cache, project string) (byEndpoint, error) {
 	return cached(reads, projectKey(project), func() (byEndpoint, error) { return c.listByEndpoint(ctx, everywhere(), project) })
+}
+
+// projectIDs returns the projects that the API key can see. It returns none if the key may not list
+// projects, or if a gateway does not offer the list.
+func (c *Client) projectIDs(ctx context.Context) (ids []string, err error) {
+	for pager := c.tidb.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: maxPageSize}); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if errors.Is(err, ErrPermission) || notShown(err) {
+			return nil, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, project := range page.Projects {
+			ids = append(ids, project.ID)
+		}
+	}
+	return ids, nil
 }
 
 // byEndpoint contains connections by endpoint ID in lower case.

@@ -1,0 +1,108 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// reconciled calls Reconcile until the endpoint is ready, and returns the state.
+func (w testbed) reconciled(spec endpoint.Spec, state string) string {
+	w.t.Helper()
+	for range 500 {
+		result, err := w.process().Reconcile(w.t.Context(), spec, &endpoint.ReconcileOptions{State: state})
+		check(w.t, err)
+		if state = result.State; result.Action == endpoint.ActionNone {
+			return state
+		}
+		time.Sleep(result.After)
+	}
+	w.t.Fatal("Reconcile does not finish")
+	return ""
+}
+
+// finalized calls ReconcileDisconnect until it is done or fails.
+func (w testbed) finalized(spec endpoint.Spec, state string) (endpoint.Reconciliation, error) {
+	w.t.Helper()
+	for range 500 {
+		result, err := w.process().ReconcileDisconnect(w.t.Context(), spec, &endpoint.ReconcileOptions{State: state})
+		if state = result.State; err != nil || result.Action == endpoint.ActionNone {
+			return result, err
+		}
+		time.Sleep(result.After)
+	}
+	w.t.Fatal("ReconcileDisconnect does not finish")
+	return endpoint.Reconciliation{}, nil
+}
+
+// Somebody reuses a former name in another subnet. The object's old registration is deleted or reported.
+func TestFinalizerLeavesNoRegistrationOfAReusedName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		state, renamed, theirs := w.reconciled(w.Spec, ""), w.Spec, w.Spec
+		old := w.Simulator.Snapshot().Connections[0].ID
+		renamed.EndpointID.Name = "renamed"
+		state = w.reconciled(renamed, state)
+		target := w.Simulator.Snapshot().PrivateEndpoints[0].Target
+		w.deleteInAzure(w.Spec.EndpointID)
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		service, err := privatelink.ParsePrivateLinkServiceID(target)
+		check(t, err)
+		w.createInAzure(theirs, service)
+		result, err := w.finalized(renamed, state)
+		for _, c := range w.Simulator.Snapshot().Connections {
+			if c.ID == old && err == nil && result.Message == "" {
+				t.Errorf("no error or warning, but registration %s is still %s with address %s", c.ID, c.State, c.PrivateIPAddress)
+			}
+		}
+	})
+}
+
+// The final warning names every private endpoint that Azure denied access to.
+func TestFinalizerWarnsAboutEachDeniedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		specs, _ := several(w.Spec, 2)
+		state := ""
+		for _, spec := range specs {
+			state = w.reconciled(spec, state)
+		}
+		_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1}))
+		result, err := w.finalized(specs[1], state)
+		for _, pe := range w.Simulator.Snapshot().PrivateEndpoints {
+			if err == nil && !strings.Contains(result.Message, pe.ID) {
+				t.Errorf("%s remains, but the result says only %q", pe.ID, result.Message)
+			}
+		}
+		check(t, err)
+	})
+}
+
+// A tag update whose operation fails leaves the connection working, and Audit spares it.
+func TestFailedTagUpdateKeepsTheConnection(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.inAnotherProject()
+		seen := w.connect(spec)
+		spec.Tags, spec.UpdateTags, spec.MaxReplacements = map[string]string{"a": "b"}, true, 1
+		check(t, w.Simulator.FailNextOperation(spec.EndpointID.String(), "no"))
+		w.reconciled(spec, "")
+		audit, err := w.Client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		check(t, err)
+		if now := w.Simulator.Snapshot().Connections; w.deletions() > 0 || now[0].ID != seen.Connection.ID || len(audit.Findings) > 0 {
+			t.Error(now, audit)
+		}
+	})
+}
