@@ -50,8 +50,9 @@ const shortRun = "-XX:TieredStopAtLevel=1"
 // trustStore returns a Java key store with the CA certificate of a file, and its password.
 func trustStore(t *testing.T, ca string) (path, password string) {
 	t.Helper()
-	if _, err := exec.LookPath("keytool"); err != nil {
-		t.Skip(err)
+	// macOS has a keytool even if Java is not installed, but it only prints an error.
+	if out, err := exec.CommandContext(t.Context(), "keytool", "-J"+shortRun, "-help").CombinedOutput(); err != nil {
+		t.Skipf("this test needs Java's keytool: %v\n%s", err, out)
 	}
 	path, password = filepath.Join(t.TempDir(), "trust.store"), "changeit"
 	if out, err := exec.CommandContext(t.Context(), "keytool", "-J"+shortRun, "-importcert", "-noprompt", "-alias", "tidb", "-file", ca, "-keystore", path, "-storepass", password).CombinedOutput(); err != nil {

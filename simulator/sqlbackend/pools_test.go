@@ -214,10 +214,11 @@ func converse(t *testing.T, program *exec.Cmd) (ask func(string) string) {
 // connection; then another one begins.
 func shellSession(t *testing.T, text string) *exec.Cmd {
 	program, _, _ := strings.Cut(text, " ")
-	for _, needed := range []string{program, "bash"} {
-		if _, err := exec.LookPath(needed); err != nil {
-			t.Skip(err)
-		}
+	if _, err := exec.LookPath(program); err != nil {
+		t.Skip(err)
+	}
+	if err := exec.CommandContext(t.Context(), "bash", "-c", "type coproc").Run(); err != nil {
+		t.Skipf("this test needs Bash 4 or later for coproc: %v", err)
 	}
 	return exec.Command("bash", "-c", `
 trap "" PIPE
