@@ -6,6 +6,9 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // ReconcileDisconnect performs one step of [Client.Disconnect] without waiting. Use it in a finalizer,
@@ -18,6 +21,10 @@ import (
 // of them. An error that matches [ErrMismatch] means that the spec does not describe the endpoint,
 // which was left alone.
 //
+// The state knows only what the stored results show. If the result of the call that creates an
+// endpoint is lost and the spec's name changes before the next call, that endpoint is not deleted.
+// [Client.Audit] reports it as not registered.
+//
 // Azure denies all access to a deleted resource group if the credential's role was assigned there. A
 // recorded endpoint then counts as deleted if TiDB Cloud reports a problem with its registration or
 // does not list it. The registration is deleted, and the final result has a warning in Message.
@@ -28,6 +35,13 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	spec = complete(spec)[0]
 	last := c.loadState(options)
 	state := last
+	if slices.Contains(state.Removed, spec.key()) && len(state.Owned) == 0 {
+		// A call of Reconcile whose result was lost may have created the endpoint again.
+		_, err := c.azure.GetPrivateEndpoint(pipeline.Once(ctx), spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+		if !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
+			state.Removed, state.HadOwned = nil, false
+		}
+	}
 	for done := false; !done && !state.removed(spec); {
 		state, done, err = c.removeNext(ctx, spec, state, options == nil)
 	}
@@ -137,15 +151,9 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		}
 	case owned == nil || !errors.Is(err, ErrMismatch) || !run.foundAnother():
 		return state, true, err
-	case state.Result.Endpoint.Connection.Status.registered():
-		v, mine := run.situation().verdict(target), state.Result.Endpoint.Connection.ID == owned.Registration
-		if !v.targets || mine && v.defect == defectOutdated {
-			owned.Cleanup, state.Removing = true, ""
-			return state, false, nil
-		}
-		if mine {
-			state.warn("registration " + owned.Registration + " was not deleted, because another private endpoint now has the ID " + run.resource() + "; if that endpoint does not need it, delete the registration in TiDB Cloud")
-		}
+	case state.handleSuccessor(run, owned):
+		state.Removing = ""
+		return state, false, nil
 	}
 	if owned != nil {
 		state.Owned, state.HadOwned = state.Owned[1:], true
@@ -153,6 +161,30 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	state.Removing, state.Memory, state.Err = "", memory{}, nil
 	state.Result.Action, state.Result.Message = ActionNone, state.Warning
 	return state, false, nil
+}
+
+// handleSuccessor decides what to do when another private endpoint has the name of an owned one. It
+// reports whether the removal continues with the updated record. It warns about whatever is skipped
+// and may still belong to the caller.
+func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool) {
+	now := r.situation()
+	v, registration := now.verdict(owned.Spec), now.endpoint.Connection
+	mine := registration.Status.registered() && registration.ID == owned.Registration
+	switch {
+	case v.described() && mine && r.endpoint.succeedsRegistered():
+		owned.Interface = lastSegment(now.endpoint.NetworkInterfaceID) // Reconcile re-created it, and that result was lost
+		return true
+	case v.described():
+		s.warn("private endpoint " + r.resource() + " was not deleted, because it was re-created since it was last reconciled; if nobody needs it, delete it")
+	}
+	if registration.Status.registered() && !v.targets || mine && v.defect == defectOutdated {
+		owned.Cleanup = true
+		return true
+	}
+	if mine {
+		s.warn("registration " + registration.ID + " was not deleted, because another private endpoint now has the ID " + r.resource() + "; if that endpoint does not need the registration, delete it in TiDB Cloud")
+	}
+	return false
 }
 
 // foundAnother reports whether the run has read a private endpoint that provably differs from its spec.

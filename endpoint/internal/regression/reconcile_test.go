@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -103,6 +104,66 @@ func TestFailedTagUpdateKeepsTheConnection(t *testing.T) {
 		check(t, err)
 		if now := w.Simulator.Snapshot().Connections; w.deletions() > 0 || now[0].ID != seen.Connection.ID || len(audit.Findings) > 0 {
 			t.Error(now, audit)
+		}
+	})
+}
+
+// remains describes what both clouds still have, or returns "".
+func (w testbed) remains() string {
+	now := w.Simulator.Snapshot()
+	if len(now.PrivateEndpoints) == 0 && w.registrations() == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d private endpoints and %d registrations", len(now.PrivateEndpoints), w.registrations())
+}
+
+// loseCreation calls Reconcile until a call starts a creation, and returns the state before that call.
+func (w testbed) loseCreation(spec endpoint.Spec, state string) string {
+	w.t.Helper()
+	for range 100 {
+		result, err := w.process().Reconcile(w.t.Context(), spec, &endpoint.ReconcileOptions{State: state})
+		check(w.t, err)
+		if time.Sleep(result.After); result.Action == endpoint.ActionCreateEndpoint {
+			return state
+		}
+		state = result.State
+	}
+	w.t.Fatal("Reconcile creates nothing")
+	return ""
+}
+
+// Reconcile re-creates a recorded endpoint, that result is lost, and the spec gets another name. The
+// recorded spec still describes the endpoint, so the finalizer deletes it or warns about it.
+func TestFinalizerAfterALostRecreationAndARename(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		state, renamed := w.reconciled(spec, ""), spec
+		w.deleteInAzure(spec.EndpointID)
+		state = w.loseCreation(spec, state)
+		renamed.EndpointID.Name = "renamed"
+		result, err := w.finalized(renamed, w.reconciled(renamed, state))
+		if left := w.remains(); left != "" && err == nil && result.Message == "" {
+			t.Errorf("the finalizer succeeds without a warning, and leaves %s", left)
+		}
+	})
+}
+
+// An endpoint is removed and then wanted again. The result of the call that creates it is lost. A
+// second removal with the same spec deletes it.
+func TestSecondRemovalAfterALostCreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		removed, err := w.finalized(w.Spec, w.reconciled(w.Spec, ""))
+		check(t, err)
+		state := w.loseCreation(w.Spec, removed.State)
+		time.Sleep(time.Hour)
+		result, err := w.finalized(w.Spec, state)
+		if left := w.remains(); left != "" && err == nil && result.Message == "" {
+			t.Errorf("ReconcileDisconnect succeeds without a warning, and leaves %s", left)
 		}
 	})
 }
