@@ -47,7 +47,12 @@ func (w words) failure(err error) failureView {
 }
 
 // String returns the error and the remedy in one line.
-func (f failureView) String() string { return strings.TrimSuffix(f.Error+"; "+f.Remedy, "; ") }
+func (f failureView) String() string {
+	if f.Remedy == "" {
+		return f.Error
+	}
+	return strings.TrimSuffix(f.Error, ".") + "; " + f.Remedy
+}
 
 // fleetPlanView is what would become of it.
 type fleetPlanView struct {

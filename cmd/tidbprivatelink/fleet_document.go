@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -18,7 +20,7 @@ import (
 const (
 	maxFleetValues = 3_000_000 // 60 keys and values for each of maxFleet endpoints
 	maxMappingKeys = 1000
-	maxMergeDepth  = 32
+	maxMergeDepth  = 10_000 // of mappings that have not been read yet
 )
 
 var errTooManyValues = fmt.Errorf("the file has more than %d keys and values, and a fleet can have at most %d endpoints; split it into smaller files", maxFleetValues, maxFleet)
@@ -34,17 +36,47 @@ func parseDocument(text []byte) (*yaml.Node, error) {
 		return r.node()
 	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	var document yaml.Node
-	if err := decoder.Decode(&document); err != nil && !errors.Is(err, io.EOF) {
-		return nil, looksLike("%w", err)
+	var root *yaml.Node
+	for {
+		var document yaml.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return root, nil
+		case err != nil:
+			return nil, syntaxError(text, err)
+		case len(document.Content) == 0 || isNull(document.Content[0]): // templates leave stray "---" lines
+		case root != nil:
+			return nil, atLine(document.Line, "a second YAML document starts here, but the file must contain only one")
+		default:
+			root = document.Content[0]
+		}
 	}
-	if err := decoder.Decode(&yaml.Node{}); !errors.Is(err, io.EOF) {
-		return nil, errors.New("the file must contain only one YAML document")
+}
+
+// syntaxMistakes are common causes of a syntax error that the YAML parser's message does not explain.
+var syntaxMistakes = []struct {
+	pattern *regexp.Regexp
+	problem string
+}{
+	{regexp.MustCompile(`(?m)^<{7} `), "is a merge conflict marker; resolve the conflict"},
+	{regexp.MustCompile("(?m)^```"), "is a Markdown code fence; remove it"},
+	{regexp.MustCompile(`(?m)^[ \t]*//`), "is a // comment; remove it, or start it with #"},
+	{regexp.MustCompile(`(?m)(^ *-?|:)\x{a0}`), "contains a non-breaking space; replace it with an ordinary space"},
+	{regexp.MustCompile(`(?m)^ *\t[ \t]*[\w-]`), "is indented with a tab; indent with spaces"},
+}
+
+// syntaxError returns the YAML parser's error, with its likely cause if there is one.
+func syntaxError(text []byte, err error) error {
+	problem := "the file is not valid YAML or JSON: " + strings.TrimPrefix(err.Error(), "yaml: ")
+	for _, mistake := range syntaxMistakes {
+		if at := mistake.pattern.FindIndex(text); at != nil {
+			return fmt.Errorf("%s\nLine %d %s", problem, 1+bytes.Count(text[:at[0]], []byte("\n")), mistake.problem)
+		}
 	}
-	if len(document.Content) == 0 {
-		return nil, nil
+	if errors.Is(json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)), io.ErrUnexpectedEOF) {
+		return errors.New("the file ends in the middle of its JSON document; check whether it was truncated")
 	}
-	return document.Content[0], nil
+	return looksLike("%s", problem)
 }
 
 // countValues estimates the number of nodes in a document without parsing it. It counts brackets,
@@ -130,19 +162,20 @@ type field struct {
 
 // mappingReader reads the mappings of one document. It counts the fields, because aliases can
 // multiply them.
-type mappingReader struct{ read int }
+type mappingReader struct {
+	read, depth int
+	merged      map[*yaml.Node][]field // the fields of merged mappings; nil while a mapping is being read
+}
 
 func (r *mappingReader) exhausted() bool { return r.read > maxFleetValues }
 
 // fields returns the fields of a mapping, followed by those that it merges with "<<".
-func (r *mappingReader) fields(node *yaml.Node, depth int) (all []field, err error) {
+func (r *mappingReader) fields(node *yaml.Node) (all []field, err error) {
 	switch r.read += 1 + len(node.Content)/2; {
 	case r.exhausted():
 		return nil, errTooManyValues
-	case node.Kind != yaml.MappingNode || depth > maxMergeDepth:
-		return nil, fmt.Errorf("line %d: << must refer to a mapping that does not contain it", node.Line)
 	case len(node.Content) > 2*maxMappingKeys:
-		return nil, fmt.Errorf("line %d: the mapping has more than %d keys", node.Line, maxMappingKeys)
+		return nil, atLine(node.Line, "the mapping has more than %d keys", maxMappingKeys)
 	}
 	var merged []*yaml.Node
 	lines := map[string]int{}
@@ -150,9 +183,9 @@ func (r *mappingReader) fields(node *yaml.Node, depth int) (all []field, err err
 		key, value := resolved(node.Content[i]), resolved(node.Content[i+1])
 		switch first, repeated := lines[key.Value]; {
 		case key.Kind != yaml.ScalarNode:
-			return nil, fmt.Errorf("line %d: a key must be a string, but is %s", key.Line, shownValue(key))
+			return nil, atLine(key.Line, "a key must be a string, but is %s", shownValue(key))
 		case repeated:
-			return nil, fmt.Errorf("line %d: %q is already defined at line %d", key.Line, key.Value, first)
+			return nil, atLine(key.Line, "%q is already defined at line %d", key.Value, first)
 		case key.ShortTag() != "!!merge":
 			all, lines[key.Value] = append(all, field{key.Value, key.Line, value}), key.Line
 		case value.Kind == yaml.SequenceNode:
@@ -162,7 +195,7 @@ func (r *mappingReader) fields(node *yaml.Node, depth int) (all []field, err err
 		}
 	}
 	for _, source := range merged {
-		inherited, err := r.fields(resolved(source), depth+1)
+		inherited, err := r.inherited(resolved(source))
 		if err != nil {
 			return nil, err
 		}
@@ -175,18 +208,49 @@ func (r *mappingReader) fields(node *yaml.Node, depth int) (all []field, err err
 	return all, nil
 }
 
+// inherited returns the fields of a mapping that another one merges. It reads each mapping once, because
+// every entry of a file may merge the entry before it.
+func (r *mappingReader) inherited(source *yaml.Node) ([]field, error) {
+	fields, seen := r.merged[source]
+	if source.Kind != yaml.MappingNode || seen && fields == nil {
+		return nil, atLine(source.Line, "<< must refer to a mapping that does not contain it")
+	}
+	if !seen {
+		if r.depth == maxMergeDepth {
+			return nil, atLine(source.Line, "<< is nested more than %d levels deep", maxMergeDepth)
+		}
+		if r.merged == nil {
+			r.merged = map[*yaml.Node][]field{}
+		}
+		r.merged[source] = nil
+		r.depth++
+		own, err := r.fields(source)
+		r.depth--
+		if err != nil {
+			delete(r.merged, source)
+			return nil, err
+		}
+		fields = append([]field{}, own...)
+		r.merged[source] = fields
+	}
+	if r.read += 1 + len(fields); r.exhausted() {
+		return nil, errTooManyValues
+	}
+	return fields, nil
+}
+
 // decode stores the value of a field in a *string, *int, *bool or *map[string]string.
 func (r *mappingReader) decode(f field, into any) error {
 	tags, isTags := into.(*map[string]string)
 	switch {
 	case isNull(f.value):
 		return nil
-	case !isTags && f.value.Kind == yaml.ScalarNode && f.value.Decode(into) == nil:
+	case !isTags && f.value.Kind == yaml.ScalarNode && (f.value.Decode(into) == nil || decodeQuoted(f.value.Value, into)):
 		return nil
 	case !isTags || f.value.Kind != yaml.MappingNode:
-		return fmt.Errorf("line %d: %s must be %s, but is %s", f.line, f.key, wanted(into), shownValue(f.value))
+		return atLine(f.line, "%s must be %s, but is %s", f.key, wanted(into), shownValue(f.value))
 	}
-	fields, err := r.fields(f.value, 0)
+	fields, err := r.fields(f.value)
 	*tags = make(map[string]string, len(fields))
 	for _, tag := range fields {
 		var value string
@@ -196,6 +260,18 @@ func (r *mappingReader) decode(f field, into any) error {
 		(*tags)[tag.key] = value
 	}
 	return err
+}
+
+// decodeQuoted stores a number or Boolean that was written as a string, as templates often do.
+func decodeQuoted(text string, into any) bool {
+	err := errors.ErrUnsupported
+	switch into := into.(type) {
+	case *int:
+		*into, err = strconv.Atoi(strings.TrimSpace(text))
+	case *bool:
+		*into, err = strconv.ParseBool(strings.TrimSpace(text))
+	}
+	return err == nil
 }
 
 // shownValue describes a value for an error message.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -119,7 +120,7 @@ func parseFleet(in io.Reader) (*fleetFile, error) {
 		return nil, looksLike("line %d: expected a top-level \"endpoints\" field", root.Line)
 	}
 	p := fleetParser{fleet: &fleetFile{}}
-	fields, err := p.fields(root, 0)
+	fields, err := p.namedFields(root)
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +132,7 @@ func parseFleet(in io.Reader) (*fleetFile, error) {
 	return p.fleet, p.problems.usageError()
 }
 
-// looksLike returns an error about a file that is no fleet, with an example of one.
+// looksLike returns an error about the structure of a file, followed by a valid example.
 func looksLike(format string, args ...any) error {
 	return fmt.Errorf(format+"\nExample of a valid fleet file:\n%s", append(args, fleetExample)...)
 }
@@ -143,6 +144,34 @@ type fleetParser struct {
 	problems entryProblems
 }
 
+// fieldSpelling removes the differences between resourceGroup, ResourceGroup and resource-group.
+func fieldSpelling(key string) string {
+	return strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(key, "-", ""), "_", ""))
+}
+
+// fieldNames maps the fieldSpelling of each field to its documented name.
+var fieldNames = func() map[string]string {
+	names := map[string]string{}
+	for _, name := range slices.AppendSeq([]string{"name", "updateTags", "defaults", "endpoints"}, maps.Keys(new(fleetMember).targets())) {
+		names[fieldSpelling(name)] = name
+	}
+	return names
+}()
+
+// namedFields returns the fields of a mapping under their documented names.
+func (p *fleetParser) namedFields(node *yaml.Node) ([]field, error) {
+	fields, err := p.fields(node)
+	lines := map[string]int{}
+	for i, f := range fields {
+		name := cmp.Or(fieldNames[fieldSpelling(f.key)], f.key)
+		if first, repeated := lines[name]; repeated {
+			return nil, atLine(f.line, "%q is already defined with another spelling at line %d", f.key, first)
+		}
+		fields[i].key, lines[name] = name, f.line
+	}
+	return fields, err
+}
+
 var fleetName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 
 func (p *fleetParser) topLevel(f field) error {
@@ -150,7 +179,7 @@ func (p *fleetParser) topLevel(f field) error {
 	case "name":
 		err := p.decode(f, &p.fleet.Name)
 		if p.fleet.Name = failure.Pasted(p.fleet.Name); err == nil && !fleetName.MatchString(p.fleet.Name) {
-			err = fmt.Errorf("line %d: invalid name %s; use 1 to 63 letters, digits, '.', '-' or '_', and start with a letter or digit", f.line, shownValue(f.value))
+			err = atLine(f.line, "invalid name %s; use 1 to 63 letters, digits, '.', '-' or '_', and start with a letter or digit", shownValue(f.value))
 		}
 		return err
 	case "updateTags":
@@ -163,7 +192,7 @@ func (p *fleetParser) topLevel(f field) error {
 	if _, known := new(fleetMember).targets()[f.key]; known && !perEndpoint(f.key) {
 		return looksLike("line %d: %q must be inside \"defaults\" or an entry of \"endpoints\"", f.line, f.key)
 	}
-	return looksLike("line %d: unknown field %q", f.line, f.key)
+	return looksLike("line %d: unknown field %q; the top-level fields are name, defaults, updateTags and endpoints", f.line, f.key)
 }
 
 // perEndpoint reports whether a field cannot have a default. No two endpoints share a name, address or
@@ -179,7 +208,7 @@ func (p *fleetParser) defaults(f field) error {
 	if f.value.Kind != yaml.MappingNode {
 		return looksLike("line %d: \"defaults\" must be a mapping", f.line)
 	}
-	fields, err := p.fields(f.value, 0)
+	fields, err := p.namedFields(f.value)
 	if err != nil {
 		return err
 	}
@@ -190,10 +219,10 @@ func (p *fleetParser) defaults(f field) error {
 		text, isText := targets[d.key].(*string)
 		switch {
 		case perEndpoint(d.key):
-			problems = append(problems, fmt.Errorf("line %d: %q cannot have a default; set it in each entry", d.line, d.key))
+			problems = append(problems, atLine(d.line, "%q cannot have a default; set it in each entry", d.key))
 		case isText && *text == "" && d.key != "message" && d.value.Kind == yaml.ScalarNode:
 			// An unset template variable must not select the cluster of the environment or profile.
-			problems = append(problems, fmt.Errorf("line %d: %s is empty; set a value or remove the field", d.line, d.key))
+			problems = append(problems, atLine(d.line, "%s is empty; set a value or remove the field", d.key))
 		}
 	}
 	p.problems.add(p.fleet.whereDefaults(), errors.Join(problems...))
@@ -206,22 +235,25 @@ func (p *fleetParser) endpoints(f field) error {
 	case isNull(list):
 		return nil
 	case list.Kind != yaml.SequenceNode:
-		return looksLike("line %d: \"endpoints\" must be a list of mappings", f.line)
+		return looksLike("line %d: \"endpoints\" must be a list, but is %s", f.line, shownValue(list))
 	case len(list.Content) > maxFleet:
 		return fmt.Errorf("the file lists %d endpoints, but the maximum is %d; split it into smaller files", len(list.Content), maxFleet)
 	}
-	for i, node := range list.Content {
+	for _, node := range list.Content {
+		if isNull(resolved(node)) { // an entry that is commented out leaves its "-" behind
+			continue
+		}
 		if resolved(node).Kind != yaml.MappingNode {
-			return looksLike("line %d: \"endpoints\" must be a list of mappings", node.Line)
+			return looksLike("line %d: each entry must be a mapping such as {endpoint: orders}, but this one is %s", node.Line, shownValue(resolved(node)))
 		}
 		var member fleetMember
-		fields, err := p.fields(resolved(node), 0)
+		fields, err := p.namedFields(resolved(node))
 		problems := append(p.member(fields, &member), err)
 		if p.exhausted() {
 			return errTooManyValues
 		}
 		p.fleet.Endpoints, p.fleet.lines = append(p.fleet.Endpoints, member), append(p.fleet.lines, node.Line)
-		p.problems.add(p.fleet.where(i), errors.Join(problems...))
+		p.problems.add(p.fleet.where(len(p.fleet.Endpoints)-1), errors.Join(problems...))
 	}
 	return nil
 }
@@ -238,8 +270,10 @@ func (m *fleetMember) targets() map[string]any {
 func (p *fleetParser) member(fields []field, m *fleetMember) (problems []error) {
 	targets := m.targets()
 	for _, f := range fields {
-		if into, known := targets[f.key]; !known {
-			problems = append(problems, fmt.Errorf("line %d: unknown field %q; the fields are %s", f.line, f.key, strings.Join(slices.Sorted(maps.Keys(targets)), ", ")))
+		if into, known := targets[f.key]; f.key == "name" {
+			problems = append(problems, atLine(f.line, `unknown field "name"; use "endpoint" for the name of an endpoint`))
+		} else if !known {
+			problems = append(problems, atLine(f.line, "unknown field %q; the valid fields are %s", f.key, strings.Join(slices.Sorted(maps.Keys(targets)), ", ")))
 		} else if err := p.decode(f, into); err != nil {
 			problems = append(problems, err)
 		}

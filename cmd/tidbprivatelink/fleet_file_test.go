@@ -36,9 +36,24 @@ func TestParseFleet(t *testing.T) {
 			"endpoints:\n- &a {endpoint: a, subnet: v/s}\n- {<<: [*a], endpoint: b}\n",
 			&fleetFile{Endpoints: []fleetMember{{Endpoint: "a", Subnet: "v/s"}, {Endpoint: "b", Subnet: "v/s"}}}, "",
 		},
-		"UTF-16":             {"\xff\xfen\x00a\x00m\x00e\x00:\x00 \x00a\x00", &fleetFile{Name: "a"}, ""},
-		"nothing":            {"", &fleetFile{}, ""},
-		"line in JSON":       {"{\"endpoints\": [\n{\"endpoint\": \"a\",\n\"size\": 1}]}", nil, `("a") at line 2: line 3: unknown field "size"`},
+		"UTF-16":          {"\xff\xfen\x00a\x00m\x00e\x00:\x00 \x00a\x00", &fleetFile{Name: "a"}, ""},
+		"nothing":         {"", &fleetFile{}, ""},
+		"line in JSON":    {"{\"endpoints\": [\n{\"endpoint\": \"a\",\n\"size\": 1}]}", nil, `("a") at line 3: unknown field "size"`},
+		"empty entries":   {"endpoints:\n- # endpoint: a\n- endpoint: b\n- null\n", &fleetFile{Endpoints: []fleetMember{{Endpoint: "b"}}}, ""},
+		"empty documents": {"---\n---\n" + fleetExample + "---\n# end\n", two, ""},
+		"other spellings and quoted values": {
+			"Update_Tags: 'true'\nEndpoints:\n- {ENDPOINT: a, resource-group: g, maxReplacements: '2', tags: {IP: x}}\n",
+			&fleetFile{UpdateTags: true, Endpoints: []fleetMember{{Endpoint: "a", ResourceGroup: "g", MaxReplacements: 2, Tags: map[string]string{"IP": "x"}}}}, "",
+		},
+		"two spellings":      {"endpoints:\n- endpoint: a\n  Endpoint: b\n", nil, `at line 3: "Endpoint" is already defined`},
+		"name in an entry":   {"endpoints: [{name: a}]", nil, `use "endpoint"`},
+		"list of names":      {"endpoints: [a, b]", nil, `but this one is "a"`},
+		"tab":                {"endpoints:\n\t- endpoint: a\n", nil, "Line 2 is indented with a tab"},
+		"merge conflict":     {"<<<<<<< HEAD\nname: a\n=======\nname: b\n", nil, "Line 1 is a merge conflict marker"},
+		"code fence":         {"```yaml\nname: a\n```\n", nil, "Line 1 is a Markdown code fence"},
+		"JSON comment":       {"// shop\n{\"name\": \"a\"}", nil, "Line 1 is a // comment"},
+		"non-breaking space": {"name:\u00a0a\nendpoints: []\n", nil, "Line 1 contains a non-breaking space"},
+		"truncated JSON":     {`{"endpoints": [{"endpoint": "a"`, nil, "truncated"},
 		"merge cycle":        {"endpoints:\n- &a {<<: *a}\n", nil, "does not contain it"},
 		"empty name":         {"name:\n", nil, "invalid name"},
 		"empty default":      {"defaults:\n  cluster:\n", nil, "line 2: cluster is empty"},
@@ -169,6 +184,23 @@ func TestValueLimit(t *testing.T) {
 		if got, want := countValues([]byte(text)), nodes(root)-1; got < want {
 			t.Errorf("%q: counted %d values, want at least %d", text, got, want)
 		}
+	}
+}
+
+func TestEachEntryCanMergeThePreviousOne(t *testing.T) {
+	t.Parallel()
+	const entries = maxMergeDepth + 2
+	var text strings.Builder
+	text.WriteString("endpoints:\n- &e0 {endpoint: e0, subnet: v/s}\n")
+	for i := 1; i < entries; i++ {
+		fmt.Fprintf(&text, "- &e%d {<<: *e%d, endpoint: e%[1]d}\n", i, i-1)
+	}
+	fleet, err := parseFleet(strings.NewReader(text.String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(fleetMember{Endpoint: fmt.Sprint("e", entries-1), Subnet: "v/s"}, fleet.Endpoints[entries-1]); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 

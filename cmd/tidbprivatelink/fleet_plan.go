@@ -69,7 +69,7 @@ func (r *fleetRun) planTargets(ctx context.Context) (items []planItem) {
 			p.state = "Owned"
 		}
 		if t.Err == nil {
-			p.plan.Actions = []endpoint.Action{endpoint.ActionDeleteEndpoint}
+			p.plan.Actions, p.plan.Warnings = []endpoint.Action{endpoint.ActionDeleteEndpoint}, t.Warnings
 			if t.Address != "" {
 				p.plan.Actions = append(p.plan.Actions, endpoint.ActionUnregister)
 			}

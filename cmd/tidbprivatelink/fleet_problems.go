@@ -10,22 +10,44 @@ import (
 )
 
 // location is the place of an entry, or of the defaults, in a fleet file.
-type location struct{ text, name string }
+type location struct {
+	text, name string
+	line       int // 0 if the place is not in the file
+}
+
+func (l location) String() string {
+	if l.line == 0 {
+		return l.text
+	}
+	return fmt.Sprintf("%s at line %d", l.text, l.line)
+}
+
+// lineError is a mistake on one line of a fleet file.
+type lineError struct {
+	line    int
+	problem string
+}
+
+func (e *lineError) Error() string { return fmt.Sprintf("line %d: %s", e.line, e.problem) }
+
+func atLine(line int, format string, args ...any) error {
+	return &lineError{line, fmt.Sprintf(format, args...)}
+}
 
 // where returns the location of an entry.
 func (f *fleetFile) where(i int) location {
-	at := location{fmt.Sprintf("fleet file entry %d", i+1), f.Endpoints[i].Endpoint}
+	at := location{text: fmt.Sprintf("fleet file entry %d", i+1), name: f.Endpoints[i].Endpoint}
 	if at.name != "" {
 		at.text += fmt.Sprintf(" (%.300q)", at.name)
 	}
 	if i < len(f.lines) {
-		at.text += fmt.Sprintf(" at line %d", f.lines[i])
+		at.line = f.lines[i]
 	}
 	return at
 }
 
 func (f *fleetFile) whereDefaults() location {
-	return location{text: fmt.Sprintf("fleet file defaults at line %d", f.defaultsLine)}
+	return location{text: "fleet file defaults", line: f.defaultsLine}
 }
 
 // entryError is one problem of an entry. Later entries may have the same problem.
@@ -38,10 +60,14 @@ type entryError struct {
 func (e *entryError) Unwrap() error { return e.err }
 
 func (e *entryError) Error() string {
-	if e.repeats > 0 {
-		return fmt.Sprintf("%s and %d more: %v", e.at.text, e.repeats, e.err)
+	at, problem := e.at, e.err.Error()
+	if exact := (*lineError)(nil); errors.As(e.err, &exact) {
+		at.line, problem = exact.line, exact.problem
 	}
-	return fmt.Sprintf("%s: %v", e.at.text, e.err)
+	if e.repeats > 0 {
+		return fmt.Sprintf("%s and %d more: %s", at, e.repeats, problem)
+	}
+	return fmt.Sprintf("%s: %s", at, problem)
 }
 
 // located adds the location to each problem in err. It returns nil if err is nil.

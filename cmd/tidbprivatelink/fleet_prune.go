@@ -16,23 +16,24 @@ import (
 
 // deletionView is the JSON and YAML output for an endpoint that --prune or --delete selects.
 type deletionView struct {
-	ID               string `json:"id"`
-	Cluster          string `json:"cluster"`
-	SubnetID         string `json:"subnetId"`
-	PrivateIPAddress string `json:"privateIpAddress"`
-	Deleted          bool   `json:"deleted"` // always false with --dry-run
+	ID               string   `json:"id"`
+	Cluster          string   `json:"cluster"`
+	SubnetID         string   `json:"subnetId"`
+	PrivateIPAddress string   `json:"privateIpAddress"`
+	Deleted          bool     `json:"deleted"` // always false with --dry-run
+	Warnings         []string `json:"warnings,omitempty"`
 	failureView
 }
 
 func (r *fleetRun) viewDeletion(t prune.Target, err error) deletionView {
 	return deletionView{
 		ID: t.Spec.EndpointID.String(), Cluster: t.Spec.NodeGroup.Cluster, SubnetID: t.Spec.SubnetID.String(), PrivateIPAddress: t.Address,
-		failureView: r.session.words.failure(err),
+		Warnings: t.Warnings, failureView: r.session.words.failure(err),
 	}
 }
 
 func whereTarget(t prune.Target) location {
-	return location{fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), t.Spec.EndpointID.Name}
+	return location{text: fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), name: t.Spec.EndpointID.Name}
 }
 
 // warnOfOtherFleets warns of listed endpoints that another fleet can prune at any time.
@@ -44,7 +45,7 @@ func (r *fleetRun) warnOfOtherFleets() {
 		}
 	}
 	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
-		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q, which can still prune what it no longer lists", other),
+		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q, so --prune or --delete with that fleet's file can still delete it", other),
 			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", prune.FleetTag, r.file.Name))
 	}
 }
@@ -73,6 +74,9 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		if errors.Is(target.Err, prune.ErrOtherCluster) {
 			r.deletions.Targets[i].Err = fmt.Errorf("%w (%s); pass --all-clusters to delete it, unless another fleet has the same name", target.Err, target.Spec.NodeGroup.Cluster)
 		}
+	}
+	if o := r.options; (o.dryRun || !o.yes) && r.checkLimit() == nil { // somebody will review the plan
+		r.owner.AddWarnings(ctx, r.deletions.Targets, o.concurrency)
 	}
 	var adopted []string
 	for _, id := range r.deletions.Adopted {

@@ -168,6 +168,27 @@ func TestFleetPromptsBeforeAnyChange(t *testing.T) {
 	})
 }
 
+func TestFleetDeletionPlanWarnsOfLocks(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a", "locked"), "")
+		f.simulator(func(sim *simulator.Simulator) {
+			for _, e := range sim.Snapshot().PrivateEndpoints {
+				if lastSegment(e.ID) != "locked" {
+					continue
+				}
+				if _, err := sim.AddLock(e.ID, simulator.LockLevelCanNotDelete); err != nil {
+					f.Fatal(err)
+				}
+			}
+		})
+		for _, flags := range []string{"--prune", "--delete", "--delete -o json"} {
+			if out := f.fleet(exitPending, shop("a"), flags+" --dry-run").out; strings.Count(out, "Azure may deny") != 1 || !strings.Contains(out, "/locked/providers/") {
+				f.Errorf("%s: want one warning about the lock, got:\n%s", flags, out)
+			}
+		}
+	})
+}
+
 func TestFleetKeepsEndpointsOfOtherClusters(t *testing.T) {
 	testFleet(t, func(f fleetTest) {
 		f.fleet(exitDone, shop("prod"), "")

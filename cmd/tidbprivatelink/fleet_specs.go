@@ -102,5 +102,9 @@ func (m fleetMember) spec(d defaults, n names, w wish) (endpoint.Spec, error) {
 			return endpoint.Spec{}, usage("subnet", err) // newSpec would blame the flag
 		}
 	}
+	if cmp.Or(w.subnet, d.subnet) == "" {
+		_, err := n.spec(d, w, m.Endpoint)
+		return endpoint.Spec{}, errors.Join(err, misused(`no subnet specified; set "subnet" in the entry or in "defaults", or pass --subnet`))
+	}
 	return n.newSpec(d, w, m.Endpoint)
 }

@@ -69,11 +69,11 @@ func TestFleetFiles(t *testing.T) {
 		"- orders\n- billing\n":                 fleetExample,
 		"- endpoint: orders\n":                  fleetExample,
 		"endpoints:\n- orders\n":                fleetExample,
-		"endpoints:\n\t- endpoint: orders\n":    fleetExample,
+		"endpoints:\n\t- endpoint: orders\n":    "Line 2 is indented with a tab",
 		"endpoints: orders\n":                   fleetExample,
 		"endpoints:\n  orders: {subnet: v/s}\n": fleetExample,
 		"":                                      fleetExample,
-		"endpoints:\n- endpoint: a\n- endpoint: b\n  maxReplacements: many\n":    `entry 2 ("b") at line 3: line 4: maxReplacements must be an integer, but is "many"`,
+		"endpoints:\n- endpoint: a\n- endpoint: b\n  maxReplacements: many\n":    `entry 2 ("b") at line 4: maxReplacements must be an integer, but is "many"`,
 		"endpoints:\n- endpoint: [a]\n- endpoint: b\n  tags: x\n":                `line 4: tags must be a mapping`,
 		"endpoints:\n- &a {endpoint: a, subnet: v/s}\n- {<<: *a, endpoint: a}\n": "duplicate of entry 1",
 	} {

@@ -34,6 +34,8 @@ type Target struct {
 	Address string
 	// Tags are all of the endpoint's tags.
 	Tags map[string]string
+	// Warnings describe the locks and missing permissions that [Fleet.AddWarnings] found.
+	Warnings []string
 	// Err is the reason why the endpoint must not be deleted, or nil.
 	Err error
 }
