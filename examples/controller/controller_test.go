@@ -43,7 +43,7 @@ func TestLifecycle(t *testing.T) {
 func (b *testbed) create(t *testing.T) {
 	b.restart(t, time.Hour)
 	check(t, b.kube.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "orders-password"}, StringData: map[string]string{"password": "s3cret"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "orders-password"}, StringData: map[string]string{"password": "s3cret\n"},
 	}))
 	check(t, b.kube.Create(t.Context(), b.sample.DeepCopy()))
 	await(t, "the private endpoint", func(context.Context) bool { return len(b.clouds.Simulator.Snapshot().PrivateEndpoints) > 0 })

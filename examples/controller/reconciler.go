@@ -154,6 +154,11 @@ func (r *reconciler) saveStatus(ctx context.Context, before, object *PrivateEndp
 	if equality.Semantic.DeepEqual(before.Status, object.Status) {
 		return nil
 	}
+	for _, c := range object.Status.Conditions {
+		if old := meta.FindStatusCondition(before.Status.Conditions, c.Type); old == nil || old.Status != c.Status || old.Reason != c.Reason {
+			ctrl.LoggerFrom(ctx).Info("Condition changed", "type", c.Type, "status", c.Status, "reason", c.Reason, "message", c.Message)
+		}
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
 	return r.kube.Status().Patch(ctx, object, client.MergeFrom(before))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"strconv"
@@ -21,7 +22,8 @@ func (r *reconciler) writeSecret(ctx context.Context, object *PrivateEndpoint, s
 	if err := r.kube.Get(ctx, client.ObjectKey{Namespace: object.Namespace, Name: database.PasswordSecretName}, source); err != nil {
 		return fmt.Errorf("read the database password: %w", err)
 	}
-	password := tidbcloud.Password(source.Data["password"])
+	// A Secret that was created from a file usually ends with a line break.
+	password := tidbcloud.Password(bytes.TrimRight(source.Data["password"], "\r\n"))
 	if password == "" {
 		return fmt.Errorf(`read the database password: Secret %s has no value for the key "password"`, source.Name)
 	}
@@ -32,7 +34,7 @@ func (r *reconciler) writeSecret(ctx context.Context, object *PrivateEndpoint, s
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: object.Namespace, Name: object.Name + "-connection"}}
 	_, err = controllerutil.CreateOrUpdate(ctx, r.kube, secret, func() error {
 		if secret.UID != "" && !metav1.IsControlledBy(secret, object) {
-			return fmt.Errorf("write Secret %s: it belongs to somebody else; delete it, or use another name for the PrivateEndpoint", secret.Name)
+			return fmt.Errorf("write Secret %s: the Secret exists but was not created for this object; delete it, or use another name for the PrivateEndpoint", secret.Name)
 		}
 		secret.Data = map[string][]byte{
 			"dsn":  []byte(dsn),
