@@ -29,9 +29,12 @@ func TestHistoryExplainsTheVerdict(t *testing.T) {
 	w.settle()
 	w.create("replaced", w.cluster.ServiceID)
 	w.settle()
+	_, err := w.sim.AddEndpoint(simulator.Endpoint{Name: "fixture", SubnetID: w.subnet, ClusterID: w.cluster.ClusterID, State: simulator.EndpointStateRejected})
+	w.must(err)
 	b := open(t, w.page(""))
 	for name, want := range map[string][]string{
 		"rejected": {"Go code rejected it"},
+		"fixture":  {"Azure marked the connection as rejected"},
 		"gone":     {"Azure deleted it", "tidbprivatelink deleted it in Azure"},
 		"mistaken": {"TiDB Cloud activated it with the wrong IP address, 10.0.0.99"},
 		"paused":   {"TiDB Cloud marked reports as paused"},

@@ -207,7 +207,7 @@ export function historyOf(r) {
   const line = (at, order, text, d) => ({ at, order, text, number: d.number });
   const lines = deeds().filter((d) => d.kind !== 'read' && !d.challenge).flatMap((d) => {
     const own = d.key === r.key;
-    const effects = d.effects.filter((f) => !f.minor && (f.key === r.key ? f.at > d.at || !own : f.pauses && f.pauses === r.cluster?.id && f.at >= created));
+    const effects = d.effects.filter((f) => !f.minor && (f.key === r.key ? f.at > d.at || !own || d.seed : f.pauses && f.pauses === r.cluster?.id && f.at >= created));
     const text = d.kind === 'cloud' ? `${d.who} ${d.verb}` : `${d.who} ${d.verb} it ${d.tail}`;
     return [...own && !d.minor ? [line(d.at, d.number, text, d)] : [], ...effects.map((f) => line(f.at, f.number, `${f.who} ${f.what}`, d))];
   });

@@ -76,7 +76,7 @@ export function CleanUp({ at }) {
   useEffect(() => tick(sets), [at.only, at.text]);
   return html`<${Head} back=${within('endpoints')}>Clean up<//>
     <h2 class="verdict">${rows.length ? `Delete ${many(rows.length, 'endpoint')}?` : 'No endpoints selected'}</h2>
-    <p class="cause">${rows.length ? html`${loss(rows)} The endpoints will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}
+    <p class="cause">${rows.length ? html`${loss(rows)} The ${rows.length === 1 ? 'endpoint' : 'endpoints'} will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}
     ${rows.length > 0 && html`<${Removal} rows=${rows} more=${cancel()}/>`}
     <section><h3>Endpoints to include</h3><ul class="todo">${forgotten.map(([title, fits], i) => {
       const found = all.filter(fits);
