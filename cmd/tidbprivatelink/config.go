@@ -31,13 +31,14 @@ is "~/.config" on Linux. You can edit the file, and comments in it are preserved
 	group.AddCommand(
 		a.local(&cobra.Command{
 			Use: "set SETTING VALUE", Short: "Save a default value", Args: cobra.ExactArgs(2), ValidArgs: settings(),
-			Long: "Save a default value for the flag with the same name. The settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\".", Example: exampleText([]string{"config set subnet vnet/default"}),
+			Long: "Save a default value for the flag with the same name. The settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\". An empty value removes the setting.", Example: exampleText([]string{"config set subnet vnet/default"}),
 		}, func(args []string) error {
 			if err := checkSetting(args[0]); err != nil {
 				return err
 			}
 			if blank(args[1]) {
-				return misused("the value of %s is empty; to remove the setting, run '%s config unset %[1]s'", args[0], name)
+				a.warn(fmt.Sprintf("the value is empty, so %s will not be set in profile %q", args[0], a.profileName()))
+				return changeSetting(a.profiles, a.profileName(), args[0], "")
 			}
 			return changeSetting(a.profiles, a.profileName(), args[0], args[1])
 		}),

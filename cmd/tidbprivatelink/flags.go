@@ -12,17 +12,23 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
+// mayBeEmpty lists the flags for which an empty value is the same as omitting the flag. Scripts rely
+// on that, and none of these flags decides which resource or file a command works on.
+var mayBeEmpty = []string{"ip", "nic", "message", "since", "user", "database", "trust-store"}
+
 // rejectEmpty rejects flags that were given an empty value. In a script, that is usually an unset
 // variable, and using the default instead could select a production resource.
 func rejectEmpty(flags *pflag.FlagSet) (err error) {
 	flags.Visit(func(f *pflag.Flag) {
+		if slices.Contains(mayBeEmpty, f.Name) || f.Name == "tag" || f.Name == "simulator" { // these two check their own values
+			return
+		}
 		values := []string{f.Value.String()}
 		if list, ok := f.Value.(pflag.SliceValue); ok {
 			values = list.GetSlice()
 		}
-		// --message is free text. --tag and --simulator check their own values.
-		if !slices.Contains([]string{"message", "tag", "simulator"}, f.Name) && slices.ContainsFunc(values, blank) {
-			err = errors.Join(err, fmt.Errorf("--%s is empty; specify a value, or omit the flag to use the default", f.Name))
+		if slices.ContainsFunc(values, blank) {
+			err = errors.Join(err, fmt.Errorf("--%s is empty; specify a value (in a script, check for an unset variable)", f.Name))
 		}
 	})
 	return err

@@ -23,8 +23,11 @@ func TestEmptyValuesAreRejected(t *testing.T) {
 			}
 		}
 		check := func(f *pflag.Flag) {
+			if slices.Contains(mayBeEmpty, f.Name) {
+				return
+			}
 			for _, value := range []string{"", " \r"} {
-				if r := invoke(t, nil, "", append(slices.Clone(line), "--simulator", "--"+f.Name+"="+value)...); f.Name != "message" && (r.code != exitUsage || !strings.Contains(r.log, "--"+f.Name)) {
+				if r := invoke(t, nil, "", append(slices.Clone(line), "--simulator", "--"+f.Name+"="+value)...); r.code != exitUsage || !strings.Contains(r.log, "--"+f.Name) {
 					t.Errorf("%v --%s=%q: %+v", line, f.Name, value, r)
 				}
 			}
@@ -32,9 +35,28 @@ func TestEmptyValuesAreRejected(t *testing.T) {
 		c.LocalFlags().VisitAll(check)
 		c.InheritedFlags().VisitAll(check)
 	}
-	for _, line := range [][]string{{"disconnect", "", "--yes", "--simulator"}, {"status", "", "--simulator"}, {"config", "set", "cluster", ""}} {
+	for _, line := range [][]string{{"disconnect", "", "--yes", "--simulator"}, {"status", "", "--simulator"}} {
 		if r := invoke(t, nil, "", line...); r.code != exitUsage || !strings.Contains(r.log, "is empty") {
 			t.Errorf("%q: %+v", line, r)
+		}
+	}
+}
+
+func TestEmptyOptionalValuesAreIgnored(t *testing.T) {
+	t.Parallel()
+	for line, flags := range map[string][]string{
+		"connect orders":    {"--ip", "--nic", "--message"},
+		"plan orders":       {"--ip", "--nic", "--message"},
+		"inspect connected": {"--ip", "--nic", "--since"},
+		"verify forgotten":  {"--ip"},
+		"connection-string connected --format jdbc": {"--user", "--database", "--trust-store"},
+	} {
+		args := append(strings.Fields(line), "--simulator", "-q")
+		want := invoke(t, nil, "", args...)
+		for _, flag := range flags {
+			if got := invoke(t, nil, "", append(slices.Clone(args), flag, "")...); got.code == exitUsage || got.code != want.code || got.out != want.out {
+				t.Errorf("%s %s \"\": got %+v, want %+v", line, flag, got, want)
+			}
 		}
 	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -76,7 +77,7 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	if err := decoder.Decode(&doc.root); err != nil && !errors.Is(err, io.EOF) {
-		return nil, errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
+		return nil, cmp.Or(invisibleMistake(text), errors.New(strings.TrimPrefix(err.Error(), "yaml: ")))
 	}
 	var next any
 	doc.more = !errors.Is(decoder.Decode(&next), io.EOF) && next != nil
@@ -95,7 +96,7 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 	for profile, node := range all {
 		entries, err := entriesOf(&node, fmt.Sprintf("profile %q must contain lines such as \"cluster: prod\"", profile))
 		if err != nil {
-			return nil, err
+			return nil, cmp.Or(invisibleMistake(text), err)
 		}
 		doc.profiles[profile] = map[string]string{}
 		for key, node := range entries {
@@ -107,6 +108,22 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 		}
 	}
 	return doc, nil
+}
+
+// invisibleMistake reports the first white space that YAML does not accept, or returns nil. Call it
+// only for a file that failed to parse, because the same characters are valid in a quoted value.
+func invisibleMistake(text []byte) error {
+	for i, line := range strings.Split(string(text), "\n") {
+		content := strings.TrimLeft(line, " \t")
+		switch {
+		case blank(content) || content[0] == '#':
+		case strings.Contains(line[:len(line)-len(content)], "\t"):
+			return fmt.Errorf("line %d is indented with a tab, but YAML requires spaces", i+1)
+		case strings.HasPrefix(content, "\u00a0") || strings.Contains(content, ":\u00a0"):
+			return fmt.Errorf("line %d has a non-breaking space where YAML requires a regular space", i+1)
+		}
+	}
+	return nil
 }
 
 // entriesOf decodes a mapping. rule is the error message for anything else.

@@ -41,6 +41,7 @@ func TestConfigEditsTheFileInPlace(t *testing.T) {
 		"from Windows":       {"\ufeff# team\r\ndefault:\r\n  cluster: 1\r\n", set, "# team\r\ndefault:\r\n  cluster: \"2\"\r\n"},
 		"alias":              {"base: &b\n  subnet: a/b\ndefault: *b\n", set, "base: &b\n  subnet: a/b\ndefault:\n  <<: *b\n  cluster: \"2\"\n"},
 		"last setting":       {"# team\ndefault:\n  cluster: 1\nz:\n  cluster: 3\n", "config unset cluster", "# team\n\nz:\n  cluster: 3\n"},
+		"empty value":        {saved + "  subnet: a/b\n", "config set subnet ", saved},
 		"misspelled setting": {saved + "  resourceGroup: g\n", "config unset resourceGroup", saved},
 	} {
 		file := writeProfiles(t, test.before)
@@ -73,6 +74,8 @@ func TestProblemsInProfiles(t *testing.T) {
 	}{
 		"default:\n  resourceGroup: g\n":         {exitDone, `did you mean "resource-group"`},
 		"default:\n  colour: red\n":              {exitDone, `unknown setting "colour"`},
+		"default:\n\tcluster: 1\n":               {exitUsage, "line 2 is indented with a tab"},
+		"default:\n  cluster:\u00a01\n":          {exitUsage, "line 2 has a non-breaking space"},
 		"- default\n":                            {exitUsage, "line 1: the file must map"},
 		"cluster: prod\n":                        {exitUsage, `line 1: profile "cluster" must contain`},
 		"default:\n  cluster: [1]\n":             {exitUsage, "line 2: cluster in profile"},
