@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -92,6 +93,7 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 				return nil, err
 			}
 			if interval > 0 {
+				s.progress.say("audit", fmt.Sprintf("reading both clouds (and again after %s to confirm any findings)", interval))
 				interval = s.real(interval)
 			}
 			audit, err := s.client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
@@ -106,10 +108,14 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 			d := auditDocument(a.mender(ctx, s), audit, endpoints)
 			d.warnings = append(warnings, s.pausedClusters(ctx, scope.ClusterIDs)...)
 			if omitted := len(endpoints) - len(d.names); omitted > 0 && a.output == formatName {
-				d.warnings = append(d.warnings, fmt.Sprintf("omitted %d endpoint(s) that have findings but are not known to be safe to delete; to see them, use another output format", omitted))
+				d.warnings = append(d.warnings, fmt.Sprintf("omitted %s that may not be safe to delete; to see all findings, use another output format", counted(omitted, "endpoint")))
 			}
 			if len(clusters) == 1 {
 				d.cluster = scope.ClusterIDs[0]
+			}
+			if err == nil && len(audit.Findings) == 0 && len(clusters) > 0 && a.width > 0 {
+				// The usual summary counts the endpoints of other clusters too.
+				d.table = func(w io.Writer) { _, _ = io.WriteString(w, "No findings.\n") }
 			}
 			if err == nil && len(audit.Findings) > 0 {
 				err = errPending

@@ -142,7 +142,7 @@ func onlyClusters(audit *endpoint.Audit, clusters []string) (warnings []string) 
 	before := len(audit.Findings)
 	audit.Findings = slices.DeleteFunc(audit.Findings, func(f endpoint.Finding) bool { return !slices.Contains(clusters, f.NodeGroup.Cluster) })
 	if omitted := before - len(audit.Findings); omitted > 0 {
-		warnings = append(warnings, fmt.Sprintf("omitted %d finding(s) about other or deleted clusters; to see them, run the audit with --all-clusters", omitted))
+		warnings = append(warnings, fmt.Sprintf("omitted %s about other or deleted clusters; to see all findings, run the audit with --all-clusters", counted(omitted, "finding")))
 	}
 	return warnings
 }

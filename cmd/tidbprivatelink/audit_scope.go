@@ -69,7 +69,7 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 		if len(subscriptions) == 0 {
 			why = "Your Azure credential cannot list its private endpoints"
 		}
-		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %d endpoint(s). %s.", subscription, others[subscription], why))
+		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %s. %s.", subscription, counted(others[subscription], "endpoint"), why))
 	}
 	return scope, warnings, nil
 }
@@ -106,7 +106,7 @@ func (a *app) again() (flags []string) {
 	if a.scenario != "" {
 		flags = append(flags, "--scenario", a.scenario)
 	}
-	if a.simulator.on {
+	if a.simulator.on && (a.scenario == "" || a.simulator.file != "") { // --scenario implies --simulator
 		flag := "--simulator"
 		if a.simulator.file != "" {
 			flag += "=" + a.simulator.file

@@ -24,7 +24,7 @@ func TestAuditFromBothSides(t *testing.T) {
 			said  string // on stderr
 		}{
 			"by itself":       {nil, simulator.AzureRoleReader, true, ""},
-			"nothing to read": {nil, "", false, "skipped subscription " + full + ", where TiDB Cloud lists 2 endpoint(s). Your Azure credential"},
+			"nothing to read": {nil, "", false, "skipped subscription " + full + ", where TiDB Cloud lists 2 endpoints. Your Azure credential"},
 			"as typed":        {[]string{s.defaults.subscription}, simulator.AzureRoleReader, false, "add another --subscription"},
 		} {
 			if err := sim.AssignRole(full, test.role); err != nil {
@@ -80,6 +80,17 @@ func TestAuditOfOneCluster(t *testing.T) {
 	})
 }
 
+func TestAuditDoesNotCountOtherClustersUnderItsHeading(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		f.sim.AddCluster(simulator.Cluster{DisplayName: "dev"})
+		if out := f.screen("audit --cluster dev"); !strings.HasSuffix(out, ")\nNo findings.\n") {
+			t.Errorf("got %q", out)
+		}
+	})
+}
+
 func TestAuditNamesOnlyWhatIsSafeToDelete(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -95,7 +106,7 @@ func TestAuditNamesOnlyWhatIsSafeToDelete(t *testing.T) {
 		f.connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "moved")
 
 		r := f.run("audit -o name")
-		if ids := strings.Fields(r.out); len(ids) != 1 || lastSegment(ids[0]) != forgottenName || !strings.Contains(r.log, "omitted 4 endpoint(s)") {
+		if ids := strings.Fields(r.out); len(ids) != 1 || lastSegment(ids[0]) != forgottenName || !strings.Contains(r.log, "omitted 4 endpoints") {
 			t.Errorf("%+v", r)
 		}
 		for _, finding := range decoded[auditView](t, f.run("audit -o json")).Findings {

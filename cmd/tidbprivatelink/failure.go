@@ -85,8 +85,12 @@ func (a *app) howToResume(code int) (why, remedy string) {
 		return why, ""
 	case a.simulator.on && a.simulator.file == "":
 		return why + " The simulator state was discarded.", "To keep it between commands, use --simulator=FILE."
+	case !a.guard.mayHaveChanged():
+		why += " This run changed nothing."
+	default:
+		why += " Changes made so far were not rolled back."
 	}
-	return why + " Changes made so far were not rolled back.", "To resume, run the same command:\n  " + commandLine(a.args)
+	return why, "To resume, run the same command:\n  " + commandLine(a.args)
 }
 
 // commandLine returns a line for a shell that runs the command with the arguments.

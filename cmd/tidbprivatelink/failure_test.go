@@ -43,3 +43,15 @@ func TestProblems(t *testing.T) {
 		})
 	}
 }
+
+func TestInterruptionMentionsChangesOnlyAfterOne(t *testing.T) {
+	t.Parallel()
+	a := &app{args: []string{"audit"}}
+	if why, _ := a.howToResume(exitInterrupted); why != "Interrupted. This run changed nothing." {
+		t.Errorf("before a change: %q", why)
+	}
+	a.guard.beginChange()
+	if why, _ := a.howToResume(exitInterrupted); why != "Interrupted. Changes made so far were not rolled back." {
+		t.Errorf("after a change: %q", why)
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -42,7 +41,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
-		id, err = s.listedAs(ctx, group, text, err)
+		id, err = s.listedAs(ctx, group, text, unnamed.missing)
 	}
 	if err != nil {
 		return spec, err
@@ -59,7 +58,7 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	spec, err := n.find(ctx, s, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
-		err = errors.Join(err, noSubnet())
+		err = misused("the cluster has no endpoint named %q in TiDB Cloud; pass --subnet to create it, or %s if it already exists in Azure", text, unnamed.missing)
 	}
 	if err != nil {
 		return spec, err
@@ -95,8 +94,8 @@ func (n names) existing(ctx context.Context, s *session, text string) (*endpoint
 }
 
 // listedAs returns the ID of the endpoint that TiDB Cloud lists under a name. If there is none, the
-// error wraps unnamed, which reports the missing flags.
-func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text string, unnamed error) (id privatelink.PrivateEndpointID, err error) {
+// error is an *unnamedError that suggests the missing flags.
+func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text, missing string) (id privatelink.PrivateEndpointID, err error) {
 	service, err := s.client.Service(ctx, group, nil)
 	if err != nil {
 		return id, err
@@ -113,7 +112,7 @@ func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text
 	}
 	switch len(found) {
 	case 0:
-		return id, fmt.Errorf("the cluster has no endpoint named %q in TiDB Cloud: %w", text, unnamed)
+		return id, &unnamedError{misused("the cluster has no endpoint named %q in TiDB Cloud; to search Azure, pass the endpoint's full resource ID, or add %s", text, missing), missing}
 	case 1:
 		return privatelink.ParsePrivateEndpointID(found[0])
 	}
@@ -122,7 +121,10 @@ func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text
 
 // unnamedError means that an endpoint's subscription or resource group was not specified. The
 // endpoint may still be found in TiDB Cloud's list.
-type unnamedError struct{ error }
+type unnamedError struct {
+	error
+	missing string // the flags to add
+}
 
 func (e *unnamedError) Unwrap() error { return e.error }
 

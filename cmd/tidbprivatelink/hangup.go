@@ -34,6 +34,13 @@ func (g *hangupGuard) beginChange() {
 	g.changing = true
 }
 
+// mayHaveChanged reports whether the command has sent a request that can change something.
+func (g *hangupGuard) mayHaveChanged() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.changing
+}
+
 // watch returns a context that a hangup before the first change cancels, and a function that
 // releases it.
 func (g *hangupGuard) watch(parent context.Context, hangup <-chan os.Signal) (context.Context, func()) {

@@ -73,17 +73,22 @@ func (n names) endpointID(d defaults, subnet privatelink.SubnetID, text string) 
 	}
 	id.SubscriptionID = cmp.Or(id.SubscriptionID, d.subscription)
 	id.ResourceGroupName = cmp.Or(id.ResourceGroupName, d.resourceGroup, subnet.ResourceGroupName)
-	var missing []string
-	if id.SubscriptionID == "" {
-		missing = append(missing, "--subscription (or "+envSubscription+")")
-	}
-	if id.ResourceGroupName == "" {
-		missing = append(missing, "--resource-group")
-	}
-	if len(missing) > 0 {
-		return id, &unnamedError{misused("cannot locate endpoint %q by name alone; pass its full resource ID, or add %s", text, strings.Join(missing, " and "))}
+	if missing := missingFlags(id.SubscriptionID, id.ResourceGroupName); missing != "" {
+		return id, &unnamedError{misused("cannot locate endpoint %q by name alone; pass its full resource ID, or add %s", text, missing), missing}
 	}
 	return id, usage("ENDPOINT", id.Validate())
+}
+
+// missingFlags lists the flags that must be added to identify a resource group, or returns "".
+func missingFlags(subscription, resourceGroup string) string {
+	var missing []string
+	if subscription == "" {
+		missing = append(missing, "--subscription (or "+envSubscription+")")
+	}
+	if resourceGroup == "" {
+		missing = append(missing, "--resource-group")
+	}
+	return strings.Join(missing, " and ")
 }
 
 // newSpec returns the spec of an endpoint that may have to be created, in a subnet.
@@ -168,8 +173,8 @@ func (n names) subnetID(d defaults, text string) (privatelink.SubnetID, error) {
 	if !short || network == "" || strings.Contains(subnet, "/") {
 		return privatelink.ParseSubnetID(text)
 	}
-	if id.SubscriptionID == "" || id.ResourceGroupName == "" {
-		return id, misused("%q does not include a subscription or resource group; add --subscription and --resource-group, or pass the subnet's full resource ID", text)
+	if missing := missingFlags(id.SubscriptionID, id.ResourceGroupName); missing != "" {
+		return id, misused("cannot locate subnet %q by name alone; pass its full resource ID, or add %s", text, missing)
 	}
 	return id, id.Validate()
 }

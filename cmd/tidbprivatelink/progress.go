@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -57,11 +59,8 @@ func (p *progress) event(e endpoint.Event) {
 	if e.Attempt > 1 {
 		state += fmt.Sprintf(", attempt %d", e.Attempt)
 	}
-	if e.Message != "" {
-		state += " (" + e.Message + ")"
-	}
-	if wait := expectedWait(e); wait != "" {
-		state += " (" + wait + ")"
+	if details := slices.DeleteFunc([]string{e.Message, expectedWait(e)}, blank); len(details) > 0 {
+		state += " (" + strings.Join(details, "; ") + ")"
 	}
 	if p.named {
 		state = lastSegment(e.Resource) + ": " + state

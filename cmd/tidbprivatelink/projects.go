@@ -63,7 +63,7 @@ func inAllProjects[T any](ctx context.Context, s *session, list func(ctx context
 		return nil, denied[0]
 	}
 	if s.projects = readable; len(denied) > 0 {
-		s.warn(fmt.Sprintf("skipped %d project(s) that the API key may not read: %s", len(denied), s.words.failure(denied[0]).Error))
+		s.warn(fmt.Sprintf("skipped %s that the API key is not allowed to read: %s", counted(len(denied), "project"), s.words.failure(denied[0]).Error))
 	}
 	return all, nil
 }

@@ -21,13 +21,13 @@ const narrowest = 14
 const narrowestScreen = 20
 
 // wholeColumns are never truncated, because people type or compare their values.
-var wholeColumns = []string{"ENDPOINT", "NAME", "CLUSTER", "PROFILE", "SETTING", "ID", "STATE", "STATUS", "ADDRESS", "FINDING", "property"}
+var wholeColumns = []string{"ENDPOINT", "NAME", "CLUSTER", "PROFILE", "SETTING", "ID", "STATE", "STATUS", "ADDRESS", "FINDING", "SAFE TO DELETE", "property"}
 
 // optionalColumns are dropped, in this order, if a table does not fit otherwise.
 var optionalColumns = []string{"HOST", "ADDRESS"}
 
-// layout returns the width of each column, or 0 for a column that is dropped. The table can exceed
-// width if its names do.
+// layout returns the width of each column, or 0 for a column that is dropped. As a last resort, the
+// ENDPOINT column is narrower than its longest names, which then need their own lines.
 func layout(rows [][]string, width int) []int {
 	natural := make([]int, len(rows[0]))
 	for _, row := range rows {
@@ -49,7 +49,14 @@ func layout(rows [][]string, width int) []int {
 			}
 			widths[widest]--
 		}
-		if total(widths) <= width || len(optional) == 0 {
+		excess := total(widths) - width
+		if excess <= 0 {
+			return widths
+		}
+		if len(optional) == 0 {
+			if i := slices.Index(rows[0], "ENDPOINT"); i >= 0 {
+				widths[i] = max(widths[i]-excess, len(rows[0][i]))
+			}
 			return widths
 		}
 		if i := slices.Index(rows[0], optional[0]); i >= 0 {
@@ -72,6 +79,10 @@ func fitted(rows [][]string, width int, colors bool) string {
 		var line strings.Builder
 		for i, cell := range row {
 			if widths[i] == 0 {
+				continue
+			}
+			if rows[0][i] == "ENDPOINT" && utf8.RuneCountInString(cell) > widths[i] {
+				line.WriteString(cell + "\n" + strings.Repeat(" ", total(widths[:i+1])+2))
 				continue
 			}
 			room, peers := widths[i], []string(nil)

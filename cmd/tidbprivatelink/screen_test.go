@@ -51,3 +51,20 @@ func TestNarrowTerminals(t *testing.T) {
 		golden(t, fmt.Sprintf("screen-%d.txt", width), inAnyOrder(transcript))
 	}
 }
+
+func TestLongNamesGetTheirOwnLine(t *testing.T) {
+	t.Parallel()
+	got := fitted([][]string{
+		{"ENDPOINT", "STATE", "FINDING", "SAFE TO DELETE"},
+		{"orders", "Disconnected", "Dead", "azure, tidbcloud"},
+		{"pe-ledger-prod-eastus2-payments-reconciliation-a-primary", "Discovered", "NotRegistered", "azure"},
+	}, 80, false)
+	const want = `ENDPOINT                           STATE         FINDING        SAFE TO DELETE
+orders                             Disconnected  Dead           azure, tidbcloud
+pe-ledger-prod-eastus2-payments-reconciliation-a-primary
+                                   Discovered    NotRegistered  azure
+`
+	if got != want {
+		t.Errorf("got:\n%swant:\n%s", got, want)
+	}
+}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -26,4 +27,12 @@ func withoutGoNames(text string) string {
 	text = apiMethod.ReplaceAllStringFunc(text, func(name string) string { return strings.ToLower(split(name)) })
 	text = idParameter.ReplaceAllStringFunc(text, func(name string) string { return strings.Replace(strings.ToLower(split(name)), " id ", " ID ", 1) })
 	return rewording.Replace(text)
+}
+
+// counted returns a number and a noun that has a regular plural, such as "1 endpoint" or "2 endpoints".
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
 }
