@@ -89,7 +89,14 @@ type Audit struct {
 // wording.
 func (a Audit) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d private endpoints connect to TiDB Cloud, %d findings\n", a.Endpoints, len(a.Findings))
+	endpoints, findings := "private endpoints connect", "findings"
+	if a.Endpoints == 1 {
+		endpoints = "private endpoint connects"
+	}
+	if len(a.Findings) == 1 {
+		findings = "finding"
+	}
+	fmt.Fprintf(&b, "%d %s to TiDB Cloud, %d %s\n", a.Endpoints, endpoints, len(a.Findings), findings)
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, f := range a.Findings {
 		fmt.Fprintf(w, "  %s\t%s\tsafe to delete: %s\t%s; %s\n", failure.Plain(lastSegment(f.EndpointID)), f.Kind, f.safe(), failure.Plain(f.Found), failure.Plain(f.Remedy))

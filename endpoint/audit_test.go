@@ -60,9 +60,9 @@ func TestAudit(t *testing.T) {
 		says    string // in the table
 	}{
 		"nothing there":    {func(*testing.T, *estate) {}, nil, "0 private endpoints connect to TiDB Cloud, 0 findings"},
-		"all right":        {func(t *testing.T, e *estate) { e.connect(t) }, nil, "1 private endpoints"},
-		"created by alias": {func(t *testing.T, e *estate) { e.createByAlias(t); time.Sleep(time.Hour); e.connect(t) }, nil, "1 private endpoints"},
-		"being accepted":   {func(t *testing.T, e *estate) { accept(t, e.repaired) }, nil, "1 private endpoints"},
+		"all right":        {func(t *testing.T, e *estate) { e.connect(t) }, nil, "1 private endpoint connects"},
+		"created by alias": {func(t *testing.T, e *estate) { e.createByAlias(t); time.Sleep(time.Hour); e.connect(t) }, nil, "1 private endpoint connects"},
+		"being accepted":   {func(t *testing.T, e *estate) { accept(t, e.repaired) }, nil, "1 private endpoint connects"},
 		"not registered": {func(t *testing.T, e *estate) { e.create(t) },
 			[]string{"tidb NotRegistered: azure"}, "its connection is Pending, and"},
 		"discovered": {func(t *testing.T, e *estate) { e.create(t); time.Sleep(time.Hour) },
@@ -99,7 +99,7 @@ func TestAudit(t *testing.T) {
 		"of a cluster that was not given, registered": {func(t *testing.T, e *estate) {
 			e.elsewhere("azure-eastus2")
 			e.connect(t)
-		}, nil, "1 private endpoints"},
+		}, nil, "1 private endpoint connects"},
 		"of a cluster that was not given, not registered": {func(t *testing.T, e *estate) {
 			e.elsewhere("azure-eastus2")
 			e.create(t)

@@ -3,6 +3,7 @@ package endpoint
 import (
 	"errors"
 	"fmt"
+	"path"
 	"runtime"
 	"slices"
 	"strings"
@@ -137,10 +138,23 @@ func wrap(op, resource string, err error) error {
 		return asError(op, resource, err)
 	}
 	found := inner.Found
-	if inner.Resource != resource {
+	switch {
+	case inner.Resource == resource, inner.Resource == `""` && strings.HasPrefix(inner.Op, op):
+	case inner.Resource == `""`, inner.Origin == OriginTiDBCloud && impliesPath(op+" "+resource, inner.Resource):
+		found = phrase(inner) + ": " + found
+	default:
 		found = strings.TrimSpace(phrase(inner)+" "+inner.Resource) + ": " + found
 	}
 	return &Error{Op: op, Origin: inner.Origin, Resource: resource, Found: found, Remedy: inner.Remedy, Advice: inner.Advice, Err: err}
+}
+
+// impliesPath reports whether text already contains the IDs in a TiDB Cloud resource path, so that a
+// message does not have to repeat the path.
+func impliesPath(text, resource string) bool {
+	if strings.Count(resource, "/")%2 == 0 {
+		resource = path.Dir(resource) // the last segment is a collection or a singleton, not an ID
+	}
+	return slices.ContainsFunc(strings.Fields(text), func(word string) bool { return strings.HasPrefix(word+"/", resource+"/") })
 }
 
 // phrase returns the operation of an error in plain words. Package tidbcloud names its operations
@@ -203,12 +217,11 @@ type problemList []error
 
 // Error returns all problems in one line.
 func (l problemList) Error() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%d problems", len(l))
+	texts := make([]string, len(l))
 	for i, problem := range l {
-		fmt.Fprintf(&b, " (%d) %s", i+1, failure.Plainly(problem))
+		texts[i] = fmt.Sprintf("(%d) %s", i+1, failure.Plainly(problem))
 	}
-	return b.String()
+	return fmt.Sprintf("%d problems: %s", len(l), strings.Join(texts, "; "))
 }
 
 // Unwrap returns the problems. They are temporary only if all are.

@@ -96,7 +96,7 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	}
 	guard := &endpointPolicy{}
 	client.options.PerCallPolicies = slices.Concat(
-		[]policy.Policy{guard, versionPolicy(options.APIVersion), renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
+		[]policy.Policy{unregisteredPolicy{}, guard, versionPolicy(options.APIVersion), renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
 	// The time limit of a try must not include waiting, so it comes after the wait.
 	client.options.PerRetryPolicies = slices.Concat([]policy.Policy{
 		pipeline.ThrottlePolicy{Retry: options.Retry, NewError: runtime.NewResponseError},

@@ -19,6 +19,8 @@ func withCode(cause error, response *azcore.ResponseError, body errorBody) error
 	switch {
 	case response.StatusCode == http.StatusUnauthorized:
 		return cause // Azure also uses RequestDisallowedByAzure to require MFA
+	case registrationDenied(response):
+		code = failure.CodeProviderNotRegistered
 	case code != "":
 	case response.StatusCode != http.StatusTooManyRequests && aboutLimit(response.ErrorCode, body):
 		code = failure.CodeQuotaExceeded

@@ -21,7 +21,7 @@ func TestErrorReplies(t *testing.T) {
 		want   string
 	}{
 		{"missing endpoint", 404, `{"error":{"code":"ResourceNotFound","message":"The Resource was not found."}}`, privatelink.ErrNotFound,
-			"azure: create private endpoint " + endpointPath + ": 404 ResourceNotFound: The Resource was not found.; check the resource name, or create the resource"},
+			"azure: create private endpoint " + endpointPath + ": 404 ResourceNotFound: The Resource was not found; check the resource name, or create the resource"},
 		{"missing subscription", 404, `{"error":{"code":"SubscriptionNotFound","message":"m"}}`, nil, "check that the subscription ID"},
 		{"another 404", 404, `{"error":{"code":"Odd","message":"m"}}`, nil, "does not mean that the resource is missing"},
 		{"a proxy's 404", 404, `<html>`, nil, endpointPath + ": 404, with a non-JSON response that did not come from Azure; check that the Azure Resource Manager URL in privatelink.ClientOptions.Cloud is correct and that no proxy is intercepting requests"},

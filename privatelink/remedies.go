@@ -16,7 +16,10 @@ import (
 // among its details, else by its status.
 func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	if reply.StatusCode == http.StatusUnauthorized && reply.ErrorCode == "RequestDisallowedByAzure" {
-		return "sign in to Azure again with multifactor authentication, then retry"
+		return remedyMFA
+	}
+	if registrationDenied(reply) {
+		return remedyRegister
 	}
 	if text := remedyByCode(reply.ErrorCode); text != "" {
 		return text
@@ -34,6 +37,9 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	}
 	switch reply.StatusCode {
 	case http.StatusOK, http.StatusCreated, http.StatusAccepted:
+		if temporary(reply, body) {
+			return "try again; if the operation keeps failing, check the resource group's activity log, then delete and re-create the endpoint"
+		}
 		return "fix the reported problem, then delete and re-create the endpoint; the resource group's activity log may have more details"
 	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		return "the client does not follow redirects; use the direct URL of Azure Resource Manager[ in {privatelink.ClientOptions.Cloud}]"
@@ -56,6 +62,8 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	}
 	return ""
 }
+
+const remedyMFA = "sign in to Azure again with multifactor authentication, then retry"
 
 const remedyConflict = "another client modified the resource at the same time; try again"
 
@@ -94,6 +102,8 @@ func remedyWithoutReply(err error) failure.Advice {
 		return known.remedy()
 	case errors.As(err, &large):
 		return remedyNotAzure
+	case pipeline.IsCertificateError(err):
+		return pipeline.RemedyCertificate
 	case !errors.Is(err, ErrTemporary) && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)):
 		return "[{call again} with a longer timeout]"
 	}
@@ -123,6 +133,8 @@ func remedyByCode(code string) failure.Advice {
 		return "use the resource ID of a private link service; endpoints for Azure platform services require a group ID, which is not supported"
 	case "ResourceGroupNotFound":
 		return "check the resource group name and the subscription, or create the resource group"
+	case "ResourceGroupBeingDeleted":
+		return "use another resource group, or create the group again after its deletion has finished"
 	case "ResourceNotFound", "NotFound":
 		return "check the resource name, or create the resource"
 	case "SubscriptionNotFound": // assumed
@@ -164,7 +176,7 @@ func remedyByCode(code string) failure.Advice {
 	case "InvalidAuthenticationTokenTenant": // assumed
 		return "use a credential from the tenant that owns the subscription"
 	case "MissingSubscriptionRegistration":
-		return "register the Microsoft.Network resource provider in the subscription"
+		return remedyRegister
 	case "RequestDisallowedByPolicy": // assumed
 		return "ask your Azure Policy administrator for an exemption from this policy, then try again"
 	case "ScopeLocked":

@@ -12,6 +12,9 @@ import (
 // parseResourceID reads the ID of a resource of resourceType. azcore's parser skips empty
 // segments and blanks, so the caller compares the result with id (sameText).
 func parseResourceID(field, id, resourceType string) (*arm.ResourceID, error) {
+	if id == "" {
+		return nil, failure.InvalidArgument(field, id, "the ID is empty", idRemedy(resourceType))
+	}
 	parsed, err := arm.ParseResourceID(id)
 	if err != nil {
 		return nil, failure.InvalidArgument(field, id, "not a valid Azure resource ID", idRemedy(resourceType))
@@ -32,6 +35,9 @@ func sameText(field, id, canonical, resourceType string) error {
 }
 
 func idRemedy(resourceType string) string {
+	if resourceType == subnetType { // a subnet has no Properties page
+		return "use an ID of the form " + SubnetID{"SUBSCRIPTION", "GROUP", "NETWORK", "SUBNET"}.String()
+	}
 	return "copy the resource ID from the Properties page of the " + resourceType + " resource in the Azure portal"
 }
 

@@ -56,8 +56,11 @@ func unmarshalIDText[T any](text []byte, id *T, parse func(string) (T, error)) (
 }
 
 func unmarshalIDJSON(data []byte, unmarshalText func([]byte) error, fields any) error {
-	if len(data) == 0 || data[0] != '"' {
+	switch {
+	case len(data) == 0, data[0] == '{', string(data) == "null":
 		return json.Unmarshal(data, fields)
+	case data[0] != '"':
+		return failure.InvalidArgument("resource ID", string(data), "the JSON value is neither a string nor an object", `use a string that begins with "/subscriptions/"`)
 	}
 	var text string
 	if err := json.Unmarshal(data, &text); err != nil {

@@ -30,7 +30,9 @@ func checkDecoding[T comparable](t *testing.T, id T) {
 			t.Errorf("%s decodes as %#v, %v", data, got, err)
 		}
 	}
-	if err := json.Unmarshal([]byte(`"/subscriptions/x"`), &id); !errors.Is(err, privatelink.ErrInvalidArgument) {
-		t.Errorf("%T from a malformed string: got %v, want ErrInvalidArgument", id, err)
+	for _, data := range []string{`"/subscriptions/x"`, `3`, `true`, `["x"]`} {
+		if err := json.Unmarshal([]byte(data), &id); !errors.Is(err, privatelink.ErrInvalidArgument) {
+			t.Errorf("%T from %s: got %v, want ErrInvalidArgument", id, data, err)
+		}
 	}
 }

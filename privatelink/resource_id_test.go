@@ -66,7 +66,7 @@ func TestParseAccepts(t *testing.T) {
 func TestParseRefuses(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ name, kind, id, want string }{
-		{"empty", "endpoint", "", "not a valid Azure resource ID"},
+		{"empty", "endpoint", "", "the ID is empty"},
 		{"a name alone", "endpoint", "tidb", "not a valid Azure resource ID"},
 		{"service for endpoint", "endpoint", servicePath, "Microsoft.Network/privateLinkServices, but must be Microsoft.Network/privateEndpoints"},
 		{"endpoint for service", "service", endpointPath, "but must be Microsoft.Network/privateLinkServices"},
@@ -75,7 +75,7 @@ func TestParseRefuses(t *testing.T) {
 		{"empty segment", "endpoint", strings.Replace(endpointPath, "/app/", "/app//", 1), "empty or extra path segments"},
 		{"trailing slash", "endpoint", endpointPath + "/", "empty or extra path segments"},
 		{"blank in the middle", "endpoint", strings.Replace(endpointPath, "/app/", "/ app/", 1), "empty or extra path segments"},
-		{"quotes alone", "endpoint", `""`, "not a valid Azure resource ID"},
+		{"quotes alone", "endpoint", `""`, "the ID is empty"},
 		{"blank segment at the end", "endpoint", endpointPath + "/ ", "empty or extra path segments"},
 		{"subscription is no GUID", "endpoint", strings.Replace(endpointPath, subscription, "production", 1), "private endpoint subscription ID"},
 		{"GUID with a wrong digit", "endpoint", strings.Replace(endpointPath, "1111", "111g", 1), "not a valid GUID"},

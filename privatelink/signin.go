@@ -62,7 +62,7 @@ func newSignInError(err error) *signInError {
 		e.describe(resp)
 	case unreachable, errors.As(err, &network), errors.Is(err, ErrTemporary):
 		e.uncertain = unreachable
-		e.temporary, e.advice = true, "check your Azure credential, network connection and proxy settings, then try again"
+		e.temporary, e.advice = true, "check your Azure credential, network connection, proxy settings and CA certificates (SSL_CERT_FILE), then try again"
 	default:
 		e.advice = "run az login, or set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET, or use a managed identity"
 	}
@@ -82,21 +82,44 @@ func (e *signInError) describe(resp *http.Response) {
 	description, _, _ := strings.Cut(cmp.Or(body.Description, body.Error, page), "\n") // the other lines are trace IDs
 	e.found = strings.TrimSuffix(fmt.Sprintf("the token request returned %d: %s", resp.StatusCode, strings.TrimSpace(description)), ": ")
 
-	// The codes are documented at https://learn.microsoft.com/entra/identity-platform/reference-error-codes.
 	switch {
 	case failure.TemporaryStatus(resp.StatusCode), body.Error == "temporarily_unavailable":
 		e.temporary, e.advice = true, "Microsoft Entra ID is unavailable or is throttling requests; try again later"
 	case isPage && resp.StatusCode != http.StatusUnauthorized, resp.StatusCode < http.StatusBadRequest:
 		e.temporary, e.advice = true, "check that no proxy is intercepting requests to Microsoft Entra ID, then try again"
-	case slices.Contains(body.Codes, 7000222):
-		e.advice = "the client secret has expired; create a new secret for the app registration and use it instead"
-	case slices.Contains(body.Codes, 7000215):
-		e.advice = "use the value of a current client secret, not the secret's ID"
-	case slices.Contains(body.Codes, 700016), slices.Contains(body.Codes, 90002):
-		e.advice = "check the tenant ID and the client ID of the credential"
 	default:
-		e.advice = "check the credential's tenant ID and client ID, and that its secret, certificate or sign-in has not expired"
+		e.advice = remedyForSignIn(body.Codes)
 	}
+}
+
+// remedyForSignIn returns the remedy for the first AADSTS code that it knows. The codes are documented
+// at https://learn.microsoft.com/entra/identity-platform/reference-error-codes.
+func remedyForSignIn(codes []int) failure.Advice {
+	for _, code := range codes {
+		switch code {
+		case 7000222:
+			return "the client secret has expired; create a new secret for the app registration and use it instead"
+		case 7000215:
+			return "use the value of a current client secret, not the secret's ID"
+		case 90002:
+			return "check the credential's tenant ID"
+		case 700016, 7000229:
+			return "check the credential's client ID and tenant ID, and that the application has a service principal in that tenant"
+		case 7000112:
+			return "ask an administrator of the tenant to enable the application"
+		case 700027:
+			return "check that the client certificate has not expired and has been uploaded to the app registration"
+		case 70021, 700211, 700212, 700213:
+			return "add a federated credential to the identity that matches the issuer, subject and audience of the workload's token"
+		case 700024:
+			return "get a new federated token or client assertion, and check this machine's clock"
+		case 50076, 50078, 50079:
+			return remedyMFA
+		case 53003:
+			return "ask an administrator of the tenant which Conditional Access policy blocks the sign-in"
+		}
+	}
+	return "check the credential's tenant ID and client ID, and that its secret, certificate or sign-in has not expired"
 }
 
 // signInResponse returns the HTTP response behind a credential's error, if there is one.

@@ -69,13 +69,17 @@ func TestSignInFailures(t *testing.T) {
 		text  string
 	}{
 		"expired secret": {returning(401, `{"error":"invalid_client","error_codes":[7000222],"error_description":"AADSTS7000222: Expired.\r\nTrace ID: 1"}`),
-			privatelink.ErrAuthentication, "401: AADSTS7000222: Expired.; the client secret has expired"},
-		"wrong secret":   {returning(401, `{"error":"invalid_client","error_codes":[7000215]}`), privatelink.ErrAuthentication, "not the secret's ID"},
-		"unknown client": {returning(400, `{"error":"unauthorized_client","error_codes":[700016]}`), privatelink.ErrAuthentication, "client ID"},
-		"outage":         {returning(503, ""), privatelink.ErrTemporary, "Entra ID is unavailable"},
-		"throttling":     {returning(429, `{"error":"temporarily_unavailable"}`), privatelink.ErrTemporary, "try again later"},
-		"proxy page":     {returning(403, "<title>Blocked</title>"), privatelink.ErrTemporary, "Blocked; check that no proxy"},
-		"no network":     {func(*http.Request) (*http.Response, error) { return nil, io.ErrUnexpectedEOF }, privatelink.ErrTemporary, "network connection"},
+			privatelink.ErrAuthentication, "401: AADSTS7000222: Expired; the client secret has expired"},
+		"wrong secret":         {returning(401, `{"error":"invalid_client","error_codes":[7000215]}`), privatelink.ErrAuthentication, "not the secret's ID"},
+		"unknown client":       {returning(400, `{"error":"unauthorized_client","error_codes":[700016]}`), privatelink.ErrAuthentication, "client ID"},
+		"no service principal": {returning(401, `{"error":"invalid_client","error_codes":[7000229]}`), privatelink.ErrAuthentication, "service principal in that tenant"},
+		"wrong subject":        {returning(400, `{"error":"invalid_client","error_codes":[700213]}`), privatelink.ErrAuthentication, "add a federated credential"},
+		"expired assertion":    {returning(400, `{"error":"invalid_client","error_codes":[1,700024]}`), privatelink.ErrAuthentication, "get a new federated token"},
+		"blocked":              {returning(400, `{"error":"invalid_grant","error_codes":[53003]}`), privatelink.ErrAuthentication, "Conditional Access"},
+		"outage":               {returning(503, ""), privatelink.ErrTemporary, "Entra ID is unavailable"},
+		"throttling":           {returning(429, `{"error":"temporarily_unavailable"}`), privatelink.ErrTemporary, "try again later"},
+		"proxy page":           {returning(403, "<title>Blocked</title>"), privatelink.ErrTemporary, "Blocked; check that no proxy"},
+		"no network":           {func(*http.Request) (*http.Response, error) { return nil, io.ErrUnexpectedEOF }, privatelink.ErrTemporary, "network connection"},
 		"no response": {func(req *http.Request) (*http.Response, error) {
 			<-req.Context().Done()
 			return nil, req.Context().Err()

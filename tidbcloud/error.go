@@ -175,6 +175,8 @@ func newError(op call, err error) *Error {
 		failure.Advise(e, remedyForReply(op, refused.RawResponse, body.cause()))
 	case errors.Is(err, errMD5Forbidden):
 		e.Err, e.Remedy = failure.Mark(ErrAuthentication, err), "run the program with GODEBUG=fips140=on instead of fips140=only"
+	case pipeline.IsCertificateError(err):
+		e.Remedy = pipeline.RemedyCertificate
 	case errors.As(err, &unusable):
 		describeReply(e, unusable.resp, errorBody{message: e.Found}, nil)
 		failure.Advise(e, remedyNotTheAPI)
@@ -205,7 +207,7 @@ func describeReply(e *Error, resp *http.Response, body errorBody, again *pipelin
 	if again != nil && again.Note() != "" {
 		notes = append(notes, again.Note())
 	}
-	if body.code > 0 {
+	if body.code > 0 && findCode(codeInMessage, body.message) != body.code {
 		notes = append(notes, fmt.Sprintf("code %d", body.code))
 	}
 	if trace := excerpt(cmp.Or(resp.Header.Get(headerTraceID), body.requestID)); trace != "" {

@@ -22,6 +22,12 @@ func claimsMissing(resp *http.Response) bool {
 	return resp.StatusCode == http.StatusInternalServerError && parseErrorBody(resp).code == codeNotFound
 }
 
+// suggestsMissing reports whether resp is a likely response for a resource that was just deleted. If a
+// 403 for a connection is a real denial, the list that follows it fails too and shows that in a trace.
+func (op call) suggestsMissing(resp *http.Response) bool {
+	return claimsMissing(resp) || resp.StatusCode == http.StatusForbidden && op.method == http.MethodGet && op.about.ConnectionID != ""
+}
+
 // missingError carries a response for which claimsMissing is true past azcore's retry policy, because
 // a retry would get the same response.
 type missingError struct{ resp *http.Response }

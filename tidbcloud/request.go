@@ -41,7 +41,7 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 		}
 	}()
 	if pipeline.ExpectsMissing(ctx) {
-		ctx = pipeline.Expect(ctx, func(resp *http.Response) bool { return claimsMissing(resp) || op.answeredBy(resp) })
+		ctx = pipeline.Expect(ctx, func(resp *http.Response) bool { return op.suggestsMissing(resp) || op.answeredBy(resp) })
 	}
 
 	base := c.base

@@ -59,7 +59,7 @@ type LoadOptions struct {
 }
 
 // Load reads the configuration from environment variables. Nil options select the defaults. It sends
-// no request, and ignores white space and quotes around keys and URLs.
+// no request, and ignores white space and quotes around the values.
 //
 // If variables are missing or invalid, the error names them and matches
 // [endpoint.ErrInvalidArgument].

@@ -3,6 +3,7 @@ package endpointenv_test
 import (
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -90,6 +91,25 @@ func TestKeyFileOverridesVariable(t *testing.T) {
 	}
 }
 
+func TestPastedClientSecret(t *testing.T) {
+	for _, format := range []string{"%s ", "\t%s\n", `"%s"`, "'%s' "} {
+		clouds := endpointtest.ForTest(t, nil)
+		env := environment(clouds.Simulator, "")
+		env["AZURE_CLIENT_SECRET"] = fmt.Sprintf(format, env["AZURE_CLIENT_SECRET"])
+		config, err := endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: clouds.ClientOptions, Getenv: func(name string) string { return env[name] }})
+		if err != nil {
+			t.Fatal(err)
+		}
+		client, err := config.NewClient(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := client.Plan(t.Context(), clouds.Spec, nil); err != nil {
+			t.Errorf("secret pasted as %q: %v", format, err)
+		}
+	}
+}
+
 func TestLoadNamesInvalidVariables(t *testing.T) {
 	type vars = map[string]string
 	for name, test := range map[string]struct {
@@ -97,6 +117,7 @@ func TestLoadNamesInvalidVariables(t *testing.T) {
 		want []string
 	}{
 		"no key":          {vars{"TIDBCLOUD_PUBLIC_KEY": "", "TIDBCLOUD_PRIVATE_KEY": " "}, []string{"TIDBCLOUD_PUBLIC_KEY: it is not set", "TIDBCLOUD_PRIVATE_KEY: it is not set"}},
+		"ti's spelling":   {vars{"TIDBCLOUD_PUBLIC_KEY": "", "TIDB_CLOUD_PUBLIC_KEY": "hunter2"}, []string{"the value of TIDB_CLOUD_PUBLIC_KEY"}},
 		"malformed key":   {vars{"TIDBCLOUD_PRIVATE_KEY": "hunter2 hunter2"}, []string{"TIDBCLOUD_PRIVATE_KEY", "white space"}},
 		"missing file":    {vars{"TIDBCLOUD_PRIVATE_KEY_FILE": filepath.Join(t.TempDir(), "absent")}, []string{"TIDBCLOUD_PRIVATE_KEY_FILE", "absent"}},
 		"empty file":      {vars{"TIDBCLOUD_PRIVATE_KEY_FILE": writeFile(t, "\n")}, []string{"is empty"}},

@@ -45,12 +45,21 @@ func invalid(name, found, remedy string) error {
 	return &endpoint.Error{Op: "read environment variable", Resource: name, Found: found, Remedy: remedy, Err: endpoint.ErrInvalidArgument}
 }
 
+// notSet returns the error for a missing part of the API key. PingCAP's ti CLI spells the variables
+// differently, so the remedy points out that spelling if it is in use.
+func (v variables) notSet(name, remedy string) error {
+	if other := strings.Replace(name, "TIDBCLOUD", "TIDB_CLOUD", 1); v.get(other) != "" {
+		remedy = "set it to the value of " + other + ", which this program does not read"
+	}
+	return invalid(name, "it is not set", remedy)
+}
+
 // apiKey returns the TiDB Cloud API key.
 func (v variables) apiKey() (*tidbcloud.Credential, error) {
 	public := v.get(envPublicKey)
 	private, err := v.privateKey()
 	if public == "" {
-		err = errors.Join(invalid(envPublicKey, "it is not set", "create an API key in the TiDB Cloud console, and set the variable to its public key"), err)
+		err = errors.Join(v.notSet(envPublicKey, "create an API key in the TiDB Cloud console, and set the variable to its public key"), err)
 	}
 	if err != nil {
 		return nil, err
@@ -69,7 +78,7 @@ func (v variables) privateKey() (string, error) {
 		if key := v.get(envPrivateKey); key != "" {
 			return key, nil
 		}
-		return "", invalid(envPrivateKey, "it is not set", "set it to the private key, or set "+envPrivateKeyFile+" to a file that contains the private key")
+		return "", v.notSet(envPrivateKey, "set it to the private key, or set "+envPrivateKeyFile+" to a file that contains the private key")
 	}
 	const remedy = "set it to a readable file that contains only the private key"
 	file, err := os.Open(path)
@@ -114,12 +123,21 @@ func (v variables) url(name string, plain plainHTTPPolicy) (string, error) {
 	return u.String(), nil
 }
 
+// unquoted removes a pair of quotes, which docker run --env-file keeps. It leaves a single quote in
+// place, because a client secret may contain punctuation.
+func unquoted(s string) string {
+	if len(s) > 2 && (s[0] == '"' || s[0] == '\'') && s[len(s)-1] == s[0] {
+		return s[1 : len(s)-1]
+	}
+	return s
+}
+
 // azureCredential returns DefaultAzureCredential, unless that credential would misread a service
 // principal. It reads the process environment directly, and keeps the newline that often ends a value
 // from a Kubernetes secret.
 func (v variables) azureCredential(options azcore.ClientOptions, disableDiscovery bool) (credential azcore.TokenCredential, err error) {
 	options.APIVersion = ""
-	tenant, client, secret := v.get(envTenant), v.get(envClient), strings.TrimRight(v(envClientSecret), "\r\n")
+	tenant, client, secret := v.get(envTenant), v.get(envClient), unquoted(strings.TrimSpace(v(envClientSecret)))
 	types := cmp.Or(v.get(envCredentialTypes), "prod")
 	usesSecret := tenant != "" && client != "" && secret != "" && (strings.EqualFold(types, "prod") || strings.EqualFold(types, "EnvironmentCredential"))
 	if usesSecret && (tenant != os.Getenv(envTenant) || client != os.Getenv(envClient) || secret != os.Getenv(envClientSecret)) {

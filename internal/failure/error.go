@@ -49,7 +49,11 @@ func (e *Error) Error() string {
 	if e.Remedy == "" {
 		return e.Problem()
 	}
-	return e.Problem() + "; " + Plain(e.Remedy)
+	problem := e.Problem()
+	if !strings.HasSuffix(problem, "...") {
+		problem = strings.TrimSuffix(problem, ".") // the clouds' messages often end with a period
+	}
+	return problem + "; " + Plain(e.Remedy)
 }
 
 // Problem returns what Error does, without the remedy.
@@ -59,7 +63,7 @@ func (e *Error) Problem() string {
 		b.WriteString(string(e.Origin) + ": ")
 	}
 	b.WriteString(e.Op)
-	if e.Resource != "" {
+	if e.Resource != "" && e.Resource != `""` {
 		b.WriteString(" " + e.Resource)
 	}
 	b.WriteString(": " + e.Found)
