@@ -5,16 +5,13 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // auditing holds what an audit has read and found so far.
@@ -27,7 +24,7 @@ type auditing struct {
 	subscriptions []string                        // those that were listed in full, in lower case
 	projects      map[string]bool                 // visible to the API key; "" if unknown
 	connections   byEndpoint
-	relisted      cache // connections by node group, for the second look
+	relisted      map[NodeGroupID]connectionList // for the second reads
 
 	found    []audited // what the last look found
 	findings []Finding // what is wrong with each of found
@@ -37,6 +34,7 @@ type auditing struct {
 func newAuditing(c *Client) *auditing {
 	return &auditing{
 		client: c, groups: map[NodeGroupID]ServiceSnapshot{}, services: map[string]ServiceSnapshot{}, providers: map[string]bool{}, projects: map[string]bool{}, connections: byEndpoint{},
+		relisted: map[NodeGroupID]connectionList{},
 	}
 }
 
@@ -215,21 +213,12 @@ func (a *auditing) listProjects(ctx context.Context) error {
 	if len(a.projects) == 0 {
 		return nil // no cluster could be read, which has already been reported
 	}
-	for pager := a.client.tidb.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: maxPageSize}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		var response *azcore.ResponseError
-		if errors.Is(err, ErrPermission) || errors.As(err, &response) && response.StatusCode == http.StatusNotFound {
-			return nil
-		}
-		if err != nil {
-			return wrap("audit other projects", "", err)
-		}
-		for _, project := range page.Projects {
-			delete(a.projects, "") // the default project is among those listed
-			a.projects[project.ID] = true
-		}
+	ids, err := a.client.projectIDs(ctx)
+	for _, id := range ids {
+		delete(a.projects, "") // the default project is among those listed
+		a.projects[id] = true
 	}
-	return nil
+	return wrap("audit other projects", "", err)
 }
 
 func (a *auditing) learn(connections []Connection) {
@@ -304,27 +293,42 @@ func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
 	if err != nil {
 		return audited{}, err
 	}
-	var connection Connection
-	if group := first.service.NodeGroup; group != (NodeGroupID{}) {
-		type result struct {
-			connections byEndpoint
-			err         error
-		}
-		// A failure is kept too, so that each endpoint does not repeat it.
-		again, _ := cached(&a.relisted, group, func() (again result, _ error) {
-			again.connections, again.err = a.client.listByEndpoint(ctx, group, "")
-			return again, nil
-		})
-		if again.err != nil {
-			return audited{}, again.err
-		}
-		connection = best(again.connections[strings.ToLower(first.id)])
-	}
+	// Azure is read first, because throttling can delay that read by minutes.
 	azure, err := a.client.azure.GetPrivateEndpoint(ctx, id, nil)
 	if err != nil && !errors.Is(err, privatelink.ErrNotFound) {
 		return audited{}, err
 	}
+	var connection Connection
+	if group := first.service.NodeGroup; group != (NodeGroupID{}) {
+		list := a.recentList(ctx, group)
+		if list.err != nil {
+			return audited{}, list.err
+		}
+		connection = best(list.connections[strings.ToLower(first.id)])
+	}
 	second := pairUp(azure, first.service, connection)
 	second.id = first.id
 	return second, nil
+}
+
+// maxListAge is how long the second reads of several endpoints share one list of connections.
+const maxListAge = 30 * time.Second
+
+// connectionList is the result of listing a node group's connections.
+type connectionList struct {
+	connections byEndpoint
+	err         error
+	finished    time.Time
+}
+
+// recentList returns a list that is at most maxListAge old. A failure is kept for the rest of the
+// audit, so that each endpoint does not repeat it.
+func (a *auditing) recentList(ctx context.Context, group NodeGroupID) connectionList {
+	list, ok := a.relisted[group]
+	if !ok || list.err == nil && time.Since(list.finished) > maxListAge {
+		list.connections, list.err = a.client.listByEndpoint(ctx, group, "")
+		list.finished = time.Now()
+		a.relisted[group] = list
+	}
+	return list
 }

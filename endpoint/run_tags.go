@@ -68,7 +68,9 @@ func (r *run) beginUpdateTags(ctx context.Context) error {
 	id := r.endpoint.id
 	r.tell(StepTags, id.String(), "updating", "")
 	r.begin(ActionUpdateTags)
-	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(pipeline.Once(ctx), id, r.spec.Tags, nil)
+	checked := r.endpoint.Snapshot()
+	options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{IfSubnetID: checked.SubnetID, IfNetworkInterfaceID: checked.NetworkInterfaceID}
+	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(pipeline.Once(ctx), id, r.spec.Tags, options)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		r.Begun.set(ActionUpdateTags, false)

@@ -3,9 +3,12 @@ package privatelink
 import (
 	"context"
 	"encoding/json"
+	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // BeginUpdatePrivateEndpointTagsOptions are the optional settings of
@@ -14,6 +17,26 @@ type BeginUpdatePrivateEndpointTagsOptions struct {
 	// ResumeToken resumes an earlier operation, as in [BeginCreatePrivateEndpointOptions]. If it is
 	// empty, a new operation starts.
 	ResumeToken string
+	// IfSubnetID and IfNetworkInterfaceID identify the endpoint that the caller has checked. If the
+	// endpoint has another subnet or network interface, it was re-created since then. Nothing is
+	// written, and the error matches [ErrConflict]. Zero values are not compared.
+	IfSubnetID           SubnetID
+	IfNetworkInterfaceID string
+}
+
+// matches reports whether the stored endpoint meets the conditions of the options.
+func (o *BeginUpdatePrivateEndpointTagsOptions) matches(stored object) bool {
+	var properties struct {
+		Subnet            struct{ ID string }
+		NetworkInterfaces []struct{ ID string }
+	}
+	data, _ := json.Marshal(stored["properties"]) // it was decoded from JSON
+	_ = json.Unmarshal(data, &properties)         // a malformed field stays empty
+	if o.IfSubnetID != (SubnetID{}) && !strings.EqualFold(o.IfSubnetID.String(), properties.Subnet.ID) {
+		return false
+	}
+	interfaces := properties.NetworkInterfaces
+	return o.IfNetworkInterfaceID == "" || len(interfaces) > 0 && strings.EqualFold(o.IfNetworkInterfaceID, interfaces[0].ID)
 }
 
 // BeginUpdatePrivateEndpointTags adds tags to an existing private endpoint, and replaces the values
@@ -34,6 +57,12 @@ func (c *Client) BeginUpdatePrivateEndpointTags(ctx context.Context, id PrivateE
 	validate := func() error { return checkTags(tags) }
 	return beginPut(ctx, c, op, id, validate, options.ResumeToken, func(ctx context.Context, _ *armnetwork.PrivateEndpointsClient) (*putPoller, error) {
 		resp, err := c.overlay(ctx, id, func(stored object) ([]byte, error) {
+			if !options.matches(stored) {
+				return nil, &Error{
+					Op: op, Origin: failure.OriginAzure, Resource: id.String(), Found: "the endpoint now has another subnet or network interface",
+					Remedy: remedyConflict, Err: failure.Mark(ErrTemporary, ErrConflict),
+				}
+			}
 			if err := layOverTags(stored, tags); err != nil {
 				return nil, err
 			}

@@ -100,8 +100,9 @@ func (c *Client) unlisted(ctx context.Context, id identity, resp *http.Response)
 	return resp.StatusCode != http.StatusForbidden && c.clusterUnlisted(ctx, id.ClusterID, claimsMissing(resp))
 }
 
-// clusterUnlisted reports whether no project lists the cluster. If the projects cannot be listed, the
-// default project decides, but only if other evidence suggests that the cluster was deleted.
+// clusterUnlisted reports whether no project lists the cluster. If the key may not list projects, or
+// the list is not offered, the default project decides, but only if other evidence suggests that the
+// cluster was deleted.
 func (c *Client) clusterUnlisted(ctx context.Context, clusterID string, otherEvidence bool) bool {
 	var projects []string
 	_, err := anyPage(ctx, c.NewListProjectsPager(&ListProjectsOptions{PageSize: maxPageSize}), func(page ListProjectsResponse) bool {
@@ -110,6 +111,9 @@ func (c *Client) clusterUnlisted(ctx context.Context, clusterID string, otherEvi
 		}
 		return false
 	})
+	if resp := rawResponse(err); err != nil && !errors.Is(err, ErrPermission) && (resp == nil || resp.StatusCode != http.StatusNotFound) {
+		return false // during an outage, the cluster may be in a project that was not listed
+	}
 	if err != nil || len(projects) == 0 {
 		if !otherEvidence {
 			return false

@@ -1,0 +1,122 @@
+package regression
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// leftovers describes what both clouds still have, or returns "".
+func (w testbed) leftovers() string {
+	now := w.Simulator.Snapshot()
+	if len(now.PrivateEndpoints) == 0 && w.registrations() == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d private endpoints and %d registrations", len(now.PrivateEndpoints), w.registrations())
+}
+
+// During an outage, a cluster outside the default project gives 500 with the code for "not found",
+// and the projects cannot be listed. The default project's list proves nothing about that cluster.
+func TestOutageDoesNotHideAClusterOfAnotherProject(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Disconnect of a registration", "finalizer of a working endpoint"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec, ids := w.another(simulator.Cluster{ProjectID: w.Simulator.AddProject("production")})
+			state := w.reconciled(spec, "")
+			check(t, w.Simulator.InjectFault(simulator.Fault{
+				Path: "/v1beta1/clusters/" + ids.ClusterID + "/**", Kind: simulator.FaultKindRefuse, Status: http.StatusInternalServerError, Code: "49900004", For: 10 * time.Minute,
+			}))
+			check(t, w.Simulator.InjectFault(simulator.Fault{Path: "projects", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 10 * time.Minute}))
+			var err error
+			if name == "Disconnect of a registration" {
+				w.deleteInAzure(spec.EndpointID)
+				err = w.process().Disconnect(t.Context(), spec, nil)
+			} else {
+				_, err = w.finalized(spec, state)
+			}
+			if left := w.leftovers(); left != "" && (err == nil || errors.Is(err, endpoint.ErrMismatch)) {
+				t.Errorf("the removal leaves %s, and ends with: %v", left, err)
+			}
+		})
+	}
+}
+
+// Somebody replaces the endpoint with one in another subnet between the ownership check and the read
+// of the tag update. Their tags stay as they are.
+func TestTagUpdateSparesAnEndpointThatTookTheName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		service, err := privatelink.ParsePrivateLinkServiceID(w.connect(w.Spec).ServiceID)
+		check(t, err)
+		spec, theirs := w.Spec, w.Spec
+		spec.Tags, spec.UpdateTags = map[string]string{"team": "ours"}, true
+		theirs.Tags, theirs.SubnetID = map[string]string{"team": "theirs"}, w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		reads := 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodGet && strings.EqualFold(r.URL.Path, spec.EndpointID.String()) {
+				if reads++; reads == 2 {
+					w.deleteInAzure(spec.EndpointID)
+					w.createInAzure(theirs, service)
+				}
+			}
+			return w.Simulator.Do(r)
+		})
+		_, connectErr := client.Connect(t.Context(), spec, nil)
+		now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+		check(t, err)
+		if !now.SubnetID.Equal(theirs.SubnetID) {
+			t.Fatal("the endpoint was not replaced")
+		}
+		if got := now.Tags["team"]; got != "theirs" {
+			t.Errorf("the other team's endpoint now has the tag team=%s; Connect gives: %v", got, connectErr)
+		}
+	})
+}
+
+// Two acceptances have failed. Azure throttles the audit's second read of the first endpoint, and
+// meanwhile Connect replaces the other. That one works when its turn comes, and is not safe to delete.
+func TestAuditSparesAnEndpointReplacedDuringTheSecondReads(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		specs, ids := several(w.Spec, 2)
+		for _, spec := range specs {
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no quota"))
+			if _, err := w.process().Connect(t.Context(), spec, nil); !errors.Is(err, endpoint.ErrUnusable) {
+				t.Fatal(err)
+			}
+		}
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Path: ids[0].String(), Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, Code: "TooManyRequests", RetryAfter: time.Minute, Times: 9,
+		}))
+		specs[1].MaxReplacements = 1
+		replaced := make(chan endpoint.EndpointSnapshot, 1)
+		go func() {
+			defer close(replaced)
+			if ep, err := w.process().Connect(t.Context(), specs[1], nil); err == nil {
+				replaced <- ep.Snapshot()
+			}
+		}()
+		time.Sleep(50 * time.Second) // Connect is still confirming the failure
+		audit, err := w.process().Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{ids[0].SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		check(t, err)
+		if len(replaced) == 0 || !w.works(<-replaced) {
+			t.Fatal("the replacement does not work by the end of the audit")
+		}
+		for _, f := range audit.Findings {
+			if strings.EqualFold(f.EndpointID, ids[1].String()) && len(f.SafeToDelete) > 0 {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s, %s", f.SafeToDelete, f.Kind, f.Found)
+			}
+		}
+	})
+}
