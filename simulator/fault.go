@@ -191,16 +191,18 @@ func checkFault(f Fault) error {
 		return fmt.Errorf("simulator: fault: kind %q is not one of %v", f.Kind, PossibleFaultKinds())
 	case f.Later && f.Kind != FaultKindRefuse:
 		return fmt.Errorf("simulator: fault: later cannot be used with kind %s, only with %s", f.Kind, FaultKindRefuse)
+	case f.Kind == FaultKindRefuse && !f.Later && f.Status == 0:
+		return fmt.Errorf("simulator: fault: kind %s requires a status between 400 and 599", f.Kind)
 	case f.Kind == FaultKindRefuse && !f.Later && (f.Status < 400 || f.Status > 599):
 		return fmt.Errorf("simulator: fault: status %d must be between 400 and 599", f.Status)
 	case f.Kind == FaultKindDelayReply && f.Delay == 0:
-		return fmt.Errorf("simulator: fault: delay %v is invalid: it must be positive, or negative for a response that never arrives", f.Delay)
+		return fmt.Errorf("simulator: fault: kind %s requires a delay, which can be negative for a response that never arrives", f.Kind)
 	case f.Skip < 0:
 		return fmt.Errorf("simulator: fault: skip %d must not be negative", f.Skip)
 	case f.For < 0:
 		return fmt.Errorf("simulator: fault: the duration %v in "+`"for"`+" must not be negative", f.For)
 	case f.Cloud != "" && !slices.Contains(faultClouds, f.Cloud):
-		return fmt.Errorf("simulator: fault: cloud %q is not one of %v", f.Cloud, faultClouds)
+		return fmt.Errorf("simulator: fault: cloud %q is not one of %s", f.Cloud, strings.Join(faultClouds, ", "))
 	case err != nil:
 		return fmt.Errorf("simulator: fault: path %q is not a valid pattern: %w", f.Path, err)
 	}

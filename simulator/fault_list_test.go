@@ -225,7 +225,7 @@ func TestClearOneFault(t *testing.T) {
 func TestOutageIsChecked(t *testing.T) {
 	t.Parallel()
 	for want, fault := range map[string]simulator.Fault{
-		`cloud "aws" is not one of [azure entra tidbcloud]`: {Cloud: "aws"},
+		`cloud "aws" is not one of azure, entra, tidbcloud`: {Cloud: "aws"},
 		`-1s in "for" must not be negative`:                 {For: -time.Second},
 		`path "a/[" is not a valid pattern`:                 {Path: "a/["},
 		`path "[/]/**" is not a valid pattern`:              {Path: "[/]/**"},

@@ -105,8 +105,9 @@ func (b *builder) addNetwork(n network) error {
 			space = p
 		}
 	}
-	if !first.AddressPrefix.IsValid() && len(n.Subnets) > 1 && space.Addr().Is4() {
-		first.AddressPrefix = netip.PrefixFrom(space.Addr(), max(space.Bits(), 24)) // leaves room for the others
+	if len(n.Subnets) > 1 && space.Addr().Is4() {
+		n.Subnets = withPrefixes(n.Subnets, space)
+		first = n.Subnets[0]
 	}
 	var added struct{ SubnetID string }
 	err := b.apply("AddVirtualNetwork", &added, simulator.VirtualNetwork{

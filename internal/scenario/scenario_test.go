@@ -104,6 +104,23 @@ func TestDefaultsAndAnchors(t *testing.T) {
 	}
 }
 
+func TestSubnetsWithoutPrefix(t *testing.T) {
+	t.Parallel()
+	for network, want := range map[string]string{
+		"subnets: [{name: a}, {name: b}]":                             "10.0.0.4",
+		"subnets: [{name: a}, {name: b, addressPrefix: 10.0.0.0/24}]": "10.0.1.4",
+		"subnets: [{name: b}, {name: a}, {name: c, addressPrefix: 10.0.2.0/23}, {name: d, addressPrefix: 10.0.1.128/25}]": "10.0.4.4",
+		"subnets: [{name: b, addressPrefix: 10.0.8.0/24}, {name: a}]":                                                     "10.0.0.4",
+		"addressPrefix: 10.1.0.128/25, subnets: [{name: a}, {name: b}]":                                                   "10.1.0.132",
+		"addressPrefix: 10.1.0.128/25, subnets: [{name: b}, {name: a}]":                                                   "10.1.1.4",
+	} {
+		got, err := summary([]byte("networks: [{" + network + "}]\nendpoints: [{name: e, subnet: a}]"))
+		if err != nil || !slices.Contains(got, "endpoint e "+want+" ACTIVE") {
+			t.Errorf("%s: got %q, %v; want the address %s", network, got, err, want)
+		}
+	}
+}
+
 var invalidFiles = map[string]string{
 	"# nothing\n":                        "the file is empty",
 	"- a":                                `line 1: the file must consist of "key: value" pairs`,
@@ -133,7 +150,9 @@ var invalidFiles = map[string]string{
 	"a: b: c":          "line 1: invalid YAML",
 	"clusters:\n- name: a\n\tid: 1\n- name: b":         "line 3: invalid YAML: the line is indented with a tab",
 	"clusters:\n  - name: a\n  - name: b\n id: 1\n#\n": "line 4: invalid YAML",
-	"faults:\n- status: 503\n  path: *a\n- status: 1":  "line 3: invalid YAML",
+	"faults:\n- status: 503\n  path: *a\n- status: 1":  "line 3: invalid YAML: a value that begins with * must be quoted",
+	"faults:\n- {status: 503, path: **/b}":             "line 2: invalid YAML: a value that begins with * must be quoted",
+	"faults:\n- path: a":                               "line 2: fault: kind refuse requires a status",
 	"{\n\"clusters\": [\n{}\n{}\n]\n}":                 "line 4: invalid JSON",
 	"clusters:\n- name: caf\xe9":                       "line 2: the text is not UTF-8",
 	"clusters:\n- &a {<<: *a}":                         "line 2: the file has more than 50000 keys and values",

@@ -89,7 +89,10 @@ func checkCharacters(data []byte) error {
 	return nil
 }
 
-var yamlErrorPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
+var (
+	yamlErrorPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
+	unquotedStar    = regexp.MustCompile(`:\s+\*`)
+)
 
 // syntaxError adds the line to an error of the YAML parser, which omits the line or gives the
 // start of the enclosing block. It finds the line at which a shortened file fails in the same way.
@@ -116,6 +119,8 @@ func syntaxError(data []byte, err error) error {
 		cause = "the line is indented with a tab; use spaces"
 	case bytes.HasPrefix(line, []byte("```")):
 		cause = "the line is a Markdown code fence; remove it"
+	case unquotedStar.Match(line):
+		cause = "a value that begins with * must be quoted, unless it refers to an anchor"
 	}
 	return errorAt(low, "invalid YAML: %s", cause)
 }
