@@ -57,8 +57,8 @@ type Clouds struct {
 }
 
 // New prepares clouds for a program or an Example. Nil options have the defaults.
-// Options that a client refuses give an error that names the option. A malformed
-// region or address prefix panics, as in [simulator.Simulator.AddCluster].
+// An invalid option, such as a malformed cluster ID, region or address prefix, returns
+// an error that names it.
 func New(options *Options) (*Clouds, error) {
 	o := options.orDefault()
 	sim, err := o.simulator()
@@ -97,8 +97,15 @@ func NewForTest(t simulator.TB, options *Options) (*Clouds, error) {
 // prepare finds a cluster and a network in sim, or adds them, and connects clients to it.
 func prepare(sim *simulator.Simulator, o Options) (*Clouds, error) {
 	c := &Clouds{Simulator: sim, AzureCredential: sim.Credential(), ClientOptions: o.clientOptions(sim), EndpointOptions: o.endpointOptions(sim)}
-	cluster, regionID := o.cluster(sim)
-	subnetID, err := privatelink.ParseSubnetID(o.subnet(sim, regionID))
+	cluster, regionID, err := o.cluster(sim)
+	if err != nil {
+		return nil, failed(err)
+	}
+	subnet, err := o.subnet(sim, regionID)
+	if err != nil {
+		return nil, failed(err)
+	}
+	subnetID, err := privatelink.ParseSubnetID(subnet)
 	if err != nil {
 		return nil, failed(err)
 	}

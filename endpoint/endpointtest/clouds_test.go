@@ -162,6 +162,9 @@ func TestRefusedOptions(t *testing.T) {
 	for name, options := range map[string]*endpointtest.Options{
 		"PollFrequency": {EndpointOptions: endpoint.ClientOptions{PollFrequency: -1}},
 		"ConfirmAfter":  {EndpointOptions: endpoint.ClientOptions{ConfirmAfter: -1}},
+		"cluster ID":    {Cluster: simulator.Cluster{ID: "clusters/12"}},
+		"mars":          {Cluster: simulator.Cluster{RegionID: "azure-mars"}},
+		"prefix":        {VirtualNetwork: simulator.VirtualNetwork{AddressPrefix: "10.0.0.0/33"}},
 		"APIVersion":    {ClientOptions: azcore.ClientOptions{APIVersion: "2020-01-01"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -28,36 +28,50 @@ func (o Options) simulator() (*simulator.Simulator, error) {
 
 // cluster returns the first cluster that fits Options.Cluster, and its region. It adds
 // one if none does.
-func (o Options) cluster(sim *simulator.Simulator) (ids simulator.ClusterIDs, regionID string) {
+func (o Options) cluster(sim *simulator.Simulator) (ids simulator.ClusterIDs, regionID string, err error) {
 	fits := func(want, found string) bool { return want == "" || want == found }
 	for _, c := range sim.Snapshot().Clusters {
 		if c.State != "DELETING" && fits(strings.TrimSpace(o.Cluster.ID), c.ID) && fits(o.Cluster.DisplayName, c.DisplayName) && fits(o.Cluster.RegionID, c.RegionID) && fits(o.Cluster.ProjectID, c.ProjectID) {
 			group := c.NodeGroups[0] // the default one, which no cluster is without
-			return simulator.ClusterIDs{ClusterID: c.ID, NodeGroupID: group.ID, ServiceID: group.ServiceID}, c.RegionID
+			return simulator.ClusterIDs{ClusterID: c.ID, NodeGroupID: group.ID, ServiceID: group.ServiceID}, c.RegionID, nil
 		}
 	}
-	return sim.AddCluster(o.Cluster), o.Cluster.RegionID
+	err = apply(sim, "AddCluster", o.Cluster, &ids)
+	return ids, o.Cluster.RegionID, err
+}
+
+// apply runs a command whose Go method would panic on invalid arguments.
+func apply(sim *simulator.Simulator, command string, arguments, result any) error {
+	encoded, err := json.Marshal(arguments)
+	if err == nil {
+		encoded, err = sim.Apply(command, encoded)
+	}
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(encoded, result)
 }
 
 // subnet returns the resource ID of the subnet that Options.VirtualNetwork names. It adds
 // the network, by default in the cluster's region, unless the world has it.
-func (o Options) subnet(sim *simulator.Simulator, regionID string) string {
+func (o Options) subnet(sim *simulator.Simulator, regionID string) (string, error) {
 	network := o.VirtualNetwork
 	if location, onAzure := strings.CutPrefix(regionID, "azure-"); onAzure && network.Location == "" {
 		network.Location = location
 	}
+	var added struct{ SubnetID string }
 	if o.World == nil {
-		return sim.AddVirtualNetwork(network)
+		err := apply(sim, "AddVirtualNetwork", network, &added)
+		return added.SubnetID, err
 	}
 	network.SubscriptionID = cmp.Or(network.SubscriptionID, sim.Account().SubscriptionID)
 	network.ResourceGroup, network.Name, network.Subnet = cmp.Or(network.ResourceGroup, "network"), cmp.Or(network.Name, "vnet"), cmp.Or(network.Subnet, "default")
-	arguments, _ := json.Marshal(network) // cannot fail: all fields are strings
-	_, err := sim.Apply("AddVirtualNetwork", arguments)
+	err := apply(sim, "AddVirtualNetwork", network, &added)
 	var refused *simulator.CommandError
 	if exists := errors.As(err, &refused) && refused.Status == http.StatusConflict; err != nil && !exists {
-		panic(err.Error()) // as AddVirtualNetwork does
+		return "", err
 	}
 	return privatelink.SubnetID{
 		SubscriptionID: network.SubscriptionID, ResourceGroupName: network.ResourceGroup, VirtualNetworkName: network.Name, Name: network.Subnet,
-	}.String()
+	}.String(), nil
 }
