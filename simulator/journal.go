@@ -184,8 +184,8 @@ type causes struct {
 	last int            // number of the latest of them
 }
 
-// of returns who sent a request or command, such as "by Terraform", and what a change came
-// of, such as "of PUT privateEndpoints/pe by Terraform". It returns "" for a change right
+// of returns who sent a request or command, such as "by Terraform", and what caused a
+// change, such as "caused by PUT privateEndpoints/pe by Terraform". It returns "" for a change right
 // below its cause, and for one that no request or command began.
 func (c *causes) of(e Entry) string {
 	by := " by " + plain(cmp.Or(e.Caller, unknownCaller))
@@ -197,13 +197,13 @@ func (c *causes) of(e Entry) string {
 		c.tell(e.Number, e.Command+by)
 		return by[1:]
 	case e.Cause == 0 && e.Command != "":
-		return "of " + e.Command + by
+		return "caused by " + e.Command + by
 	case e.Cause == 0 || e.Cause == c.last:
 		return ""
 	case c.told[e.Cause] == "":
-		return "of a request" + by
+		return "caused by a request" + by
 	}
-	return "of " + c.told[e.Cause]
+	return "caused by " + c.told[e.Cause]
 }
 
 func (c *causes) tell(number int, text string) {

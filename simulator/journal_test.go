@@ -335,8 +335,8 @@ func TestEntriesKnowCallerAndCause(t *testing.T) {
 		t.Fatal(err)
 	}
 	for text, wants := range map[string][]string{
-		journal.String(): {"-> 201, by Terraform\n", "Updating -> Succeeded\n", " RejectConnection {", ", by page\n", "Rejected -> Disconnected, of DisconnectConnection by back door\n"},
-		diagram.String(): {"participant client as Terraform\n", "participant client2 as page\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, of DisconnectConnection by back door\n"},
+		journal.String(): {"-> 201, by Terraform\n", "Updating -> Succeeded\n", " RejectConnection {", ", by page\n", "Rejected -> Disconnected, caused by DisconnectConnection by back door\n"},
+		diagram.String(): {"participant client as Terraform\n", "participant client2 as page\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, caused by DisconnectConnection by back door\n"},
 		archive.String(): {", by Terraform\""},
 	} {
 		for _, want := range wants {
@@ -350,7 +350,7 @@ func TestEntriesKnowCallerAndCause(t *testing.T) {
 	p.send("DELETE", p.endpointID("pe")+"?api-version=2025-09-01", "null")
 	p.send("GET", "/v1beta1/clusters", "null")
 	p.sim.Advance(time.Minute)
-	if text := p.sim.Journal().String(); !strings.Contains(text, "Deleting -> deleted, of DELETE privateEndpoints/pe by curl\n") {
+	if text := p.sim.Journal().String(); !strings.Contains(text, "Deleting -> deleted, caused by DELETE privateEndpoints/pe by curl\n") {
 		t.Errorf("the end of the deletion does not lead to its request:\n%s", text)
 	}
 }

@@ -90,6 +90,10 @@ func runUntil(ctx, hurry context.Context, name string, o Options, args []string,
 			return fmt.Errorf("cannot write the -env file: %w", err)
 		}
 	}
+	if err := s.world.saveIfNew(); err != nil {
+		s.stop()
+		return fmt.Errorf("cannot create the -state file %s: %w", c.state, err)
+	}
 	if _, err := io.WriteString(out, env+"# ready\n"); err != nil {
 		s.stop()
 		return err

@@ -351,7 +351,7 @@ func TestShortcuts(t *testing.T) {
 		must("GET", "faults", "", `{"faults":[],"failures":[]}`)
 		must("POST", "faults", `{"kind":"refuse","status":503}`, `{"id":"fault-1"}`)
 		must("POST", "commands/FailNextAcceptance", `{"clusterId":"`+d.served.Snapshot().Clusters[0].ID+`"}`, `{"id":"acceptance-`)
-		must("GET", "faults", "", `"message":"the acceptance failed"`)
+		must("GET", "faults", "", `"message":"internal error"`)
 		must("DELETE", "faults/fault-1", "", "{}")
 		must("DELETE", "faults/"+d.served.PendingFailures()[0].ID, "", "{}")
 		must("GET", "faults", "", `{"faults":[],"failures":[]}`)

@@ -150,3 +150,38 @@ func TestEnvironmentFileMode(t *testing.T) {
 		t.Errorf("got %v, %v, want mode 0644", info, err)
 	}
 }
+
+func TestCASurvivesAKilledServer(t *testing.T) {
+	t.Parallel()
+	read := func(file string) []byte {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return data
+	}
+	state, copied := filepath.Join(t.TempDir(), "state.json"), filepath.Join(t.TempDir(), "state.json")
+	first := serving(t, "-quiet", "-state", state)
+	// A killed server leaves the file as it was while the server ran.
+	if err := os.WriteFile(copied, read(state), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	second := serving(t, "-quiet", "-state", copied)
+	if string(read(first["SSL_CERT_FILE"])) != string(read(second["SSL_CERT_FILE"])) {
+		t.Error("the CA certificate changed")
+	}
+}
+
+func TestInvalidFlagDoesNotPrintTheHelp(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]string{
+		"-response-latency 200": "use a duration with a unit",
+		"-scenarios a.yaml":     "-scenarios; run with -help",
+	} {
+		var log strings.Builder
+		_, err := parseFlags("privatelinksim", Options{}, strings.Fields(args), &log)
+		if err == nil || !strings.Contains(err.Error(), want) || log.Len() > 0 {
+			t.Errorf("%s: got %v and %d bytes of output, want only an error with %q", args, err, log.Len(), want)
+		}
+	}
+}

@@ -150,11 +150,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	var latency, address, names, envMode string
 	var expose bool
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)
-	flags.SetOutput(log)
-	flags.Usage = func() {
-		fmt.Fprintf(log, usage, name, kinds())
-		flags.PrintDefaults()
-	}
+	flags.SetOutput(io.Discard) // the long help text would hide an error
 	flags.StringVar(&c.listen, "listen", "127.0.0.1:0", "`address` to listen on; port 0 selects a free port")
 	flags.StringVar(&latency, "latency", "60", "simulation `speed`: instant, realistic, or the number of simulated seconds per real second")
 	flags.Uint64Var(&c.seed, "seed", 0, "seed for all generated IDs, keys and secrets, and for the CA certificate (default random)")
@@ -162,7 +158,12 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.StringVar(&envMode, "env-mode", "0600", "octal `permissions` of the -env file; use 0644 if clients run as another user")
 	flags.StringVar(&c.scenario, "scenario", "", "start from the clusters, networks, endpoints and faults in this YAML or JSON `file`, and return to them on reset; the file is only read")
 	flags.IntVar(&c.rateLimit, "rate-limit", 0, "maximum TiDB Cloud `requests` per API key per simulated minute; a negative value means no limit (default 100, or no limit with -latency instant)")
-	flags.DurationVar(&c.responseLatency, "response-latency", 0, "delay every cloud response by this real `duration`, such as 200ms")
+	flags.Func("response-latency", "delay every cloud response by this real `duration`, such as 200ms", func(value string) (err error) {
+		if c.responseLatency, err = time.ParseDuration(value); err != nil {
+			return errors.New("use a duration with a unit, such as 200ms")
+		}
+		return nil
+	})
 	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save it there on exit; a saved state overrides -seed and -scenario, and the file is locked while the server runs")
 	flags.StringVar(&address, "backend", "", "forward connections through endpoints to the database server at this `address`, such as 127.0.0.1:3306")
 	flags.IntVar(&c.journalLimit, "journal-limit", 10_000, "maximum number of journal `entries` to keep; a negative value disables the journal, and 0 selects the default")
@@ -177,8 +178,16 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.BoolVar(&expose, "insecure-expose", false, "allow listening on a non-loopback address; anyone who can reach it can use the simulator, and anyone with PRIVATELINKSIM_TOKEN can control it")
 	flags.BoolVar(&c.health, "health", false, "check whether the local server on the -listen port is healthy, then exit")
 	flags.BoolVar(&c.version, "version", false, "print the version and exit")
-	if err := flags.Parse(args); err != nil || c.version {
+	switch err := flags.Parse(args); {
+	case errors.Is(err, flag.ErrHelp):
+		_, _ = fmt.Fprintf(log, usage, name, kinds())
+		flags.SetOutput(log)
+		flags.PrintDefaults()
 		return c, err
+	case err != nil:
+		return c, fmt.Errorf("%w; run with -help for usage", err)
+	case c.version:
+		return c, nil
 	}
 	if err := setFromEnvironment(flags); err != nil {
 		return c, err

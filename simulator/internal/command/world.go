@@ -19,6 +19,7 @@ type world struct {
 	config    config
 	authority *simulator.Authority // of every simulator
 	state     *statefile.File      // nil for none
+	loaded    bool                 // the state file existed at startup
 	scenario  *scenario.Scenario   // nil for none
 	current   atomic.Pointer[seeded]
 
@@ -84,6 +85,7 @@ func (w *world) openState() (err error) {
 		return err
 	}
 	defer saved.Close()
+	w.loaded = true
 	return w.load(saved)
 }
 
@@ -122,6 +124,15 @@ func (w *world) save() error {
 		return nil
 	}
 	return w.state.Save(w.current.Load().sim.Save)
+}
+
+// saveIfNew creates a state file that did not exist. The file contains the seed, so the
+// credentials and the CA stay the same even if the server is killed before it can save.
+func (w *world) saveIfNew() error {
+	if w.loaded {
+		return nil
+	}
+	return w.save()
 }
 
 // reset starts over. The seed of the first world makes the same IDs, keys and

@@ -18,8 +18,8 @@ type PendingFailure struct{ ID, Command, Target, Message, Code string }
 // operationFailed is the code of an operation that was told to fail without one.
 const operationFailed = "InternalServerError"
 
-// acceptanceFailed is the default message of a scripted failure of an acceptance.
-const acceptanceFailed = "the acceptance failed"
+// acceptanceFailed is the default message of a registration that is scripted to fail.
+const acceptanceFailed = "internal error"
 
 // maxPending is how many failures may be pending. It bounds the memory of failures that
 // never happen.
