@@ -29,8 +29,9 @@ const (
 	DeploymentsAuthorized // for each resource of the template
 	_                     // state files contain these two numbers
 	_
-	FailuresQueue       // a second scripted failure for a target no longer replaces the first
-	TemplateConformance // templates, loosely typed values and Private Link updates behave as in Azure
+	FailuresQueue        // a second scripted failure for a target no longer replaces the first
+	TemplateConformance  // templates, loosely typed values and Private Link updates behave as in Azure
+	SymbolicNamesChecked // a template with symbolic resource names must have a languageVersion
 
 	endOfRules
 )

@@ -40,7 +40,7 @@ func (sc *scope) function(name string, f declaredFunction) expression.Function {
 		case err != nil:
 			return nil, expression.Errorf("The template function '%s' has no output.", name)
 		case len(args) != len(f.Parameters):
-			return nil, expression.Errorf("Unable to evaluate template language function '%s'. The number of arguments is %d.", name, len(args))
+			return nil, expression.ErrArgumentCount(name, len(args), len(f.Parameters), len(f.Parameters))
 		}
 		arguments := map[string]any{}
 		for i, p := range f.Parameters {

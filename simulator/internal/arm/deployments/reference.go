@@ -27,7 +27,7 @@ func (sc *scope) reference(_ *expression.Evaluator, args []any) (any, error) {
 	}
 	var texts [3]string
 	if len(args) == 0 || len(args) > len(texts) {
-		return nil, expression.Errorf("Unable to evaluate template language function 'reference'. The number of arguments is %d.", len(args))
+		return nil, expression.ErrArgumentCount("reference", len(args), 1, len(texts))
 	}
 	for i, arg := range args {
 		if s, ok := arg.(string); ok {

@@ -83,10 +83,10 @@ func TestWhatModulesRead(t *testing.T) {
 			armtest.Step{Do: "GET Microsoft.Resources/deployments/m", Status: 200, Hides: []string{"properties.outputs.table.value"}}),
 		"the tenant and who deploys": gives(deployment, body(``, ``, `tenantResourceId('A.B/c', string(length(deployer().objectId)))`), "/providers/A.B/c/36"),
 		"functions of the template": append(gives(deployment, body(function, ``, `my.name(my.name('own'))`), "own-outer-outer"),
-			armtest.Step{Do: "PUT " + deployment, Body: body(function, ``, `my.name()`), Status: 400, Has: "The number of arguments is 0"},
+			armtest.Step{Do: "PUT " + deployment, Body: body(function, ``, `my.name()`), Status: 400, Has: "The number of arguments is 0, but it must be 1."},
 			armtest.Step{Do: "PUT " + deployment, Body: body(function, ``, `my.loop()`), Status: 501, Has: "levels"}),
 		"no loops within loops without end": {
-			{Do: "PUT " + deployment, Body: `{"properties":{"mode":"Incremental","template":` + many + `}}`, Status: 501, Has: "in all is not simulated"},
+			{Do: "PUT " + deployment, Body: `{"properties":{"mode":"Incremental","template":` + many + `}}`, Status: 501, Has: "including its modules, is not simulated"},
 		},
 	})
 }

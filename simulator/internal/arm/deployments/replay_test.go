@@ -57,6 +57,22 @@ func TestLegacyDeploymentsKeepTheirResults(t *testing.T) {
 	}
 }
 
+// symbolicState has a deployment that uses symbolic names without a languageVersion, which was
+// accepted when the state was saved.
+//
+//go:embed testdata/state-symbolic-names.json
+var symbolicState string
+
+func TestSavedSymbolicNamesStillLoad(t *testing.T) {
+	t.Parallel()
+	sim, err := simulator.Load(strings.NewReader(symbolicState), &simulator.Options{Clock: simulator.Manual()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &simtest.World{T: t, Sim: sim, Token: simtest.Bearer(t, sim)}
+	w.Must("GET", "/subscriptions/"+sim.Account().SubscriptionID+"/resourceGroups/g/providers/Microsoft.Network/routeTables/a", "")
+}
+
 // TestUnusedVariableWithSecret saves a variable that is valid only with the original secret.
 func TestUnusedVariableWithSecret(t *testing.T) {
 	t.Parallel()

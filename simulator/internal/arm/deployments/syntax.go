@@ -43,7 +43,7 @@ func errRequired(keyword, path string) *arm.Error {
 
 // checkSections checks the top level of a template, its parameters and its outputs. Unlike Azure,
 // it does not require $schema and contentVersion.
-func checkSections(text json.RawMessage, body *templateRequest) *arm.Error {
+func (sc *scope) checkSections(text json.RawMessage, body *templateRequest) *arm.Error {
 	const path = "properties.template"
 	var sections map[string]json.RawMessage
 	_ = json.Unmarshal(text, &sections) // body was decoded from the same text
@@ -53,6 +53,10 @@ func checkSections(text json.RawMessage, body *templateRequest) *arm.Error {
 	switch {
 	case isAbsent(body.Resources):
 		return errRequired("resources", path)
+	case body.Resources[0] != '[' && body.Resources[0] != '{':
+		return arm.ErrBadContent(path + ".resources: the value must be an array, or an object with languageVersion 2.0")
+	case body.Resources[0] == '{' && isAbsent(body.LanguageVersion) && sc.checksSymbolicNames:
+		return arm.ErrBadContent(path + `.resources: the value must be an array. To use symbolic names, set "languageVersion" to "2.0"`)
 	case !isAbsent(body.Variables) && body.Variables[0] != '{':
 		return arm.ErrBadContent(path + ".variables: the value must be an object")
 	case !isAbsent(body.Functions) && body.Functions[0] != '[':

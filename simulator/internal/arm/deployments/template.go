@@ -55,7 +55,7 @@ func (sc *scope) parse(text, parameters json.RawMessage) (*template, *arm.Error)
 		return nil, arm.ErrBadContent("properties.template: " + err.Error())
 	}
 	if !sc.legacy {
-		if failure := checkSections(text, &body); failure != nil {
+		if failure := sc.checkSections(text, &body); failure != nil {
 			return nil, failure
 		}
 	}

@@ -78,7 +78,7 @@ func TestTemplates(t *testing.T) {
 			{Do: "GET " + deployment, Status: 200, Wait: ended, Has: `"provisioningState":"Failed" & "code":"ResourceNotFound" & routeTables/old`},
 			{Do: rt + "a", Status: 200},
 			{Do: "PUT Microsoft.Network/routeTables/old", Body: `{"location":"eastus2"}`, Status: 201},
-			{Do: "PUT " + deployment, Body: sent(`{"resources":{"second":`+table("b", `,"dependsOn":["first"],"tags":{"of":"[reference('first').provisioningState]","old":"[reference('there').provisioningState]"}`)+`,"first":`+table("a", ``)+`,"there":`+table("old", `,"existing":true`)+`}}`, ``), Status: 200, Wait: ended},
+			{Do: "PUT " + deployment, Body: sent(`{"languageVersion":"2.0","resources":{"second":`+table("b", `,"dependsOn":["first"],"tags":{"of":"[reference('first').provisioningState]","old":"[reference('there').provisioningState]"}`)+`,"first":`+table("a", ``)+`,"there":`+table("old", `,"existing":true`)+`}}`, ``), Status: 200, Wait: ended},
 			{Do: rt + "b", Status: 200, Wait: ended, Has: `"of":"Succeeded" & "old":"Succeeded"`},
 		},
 		"loops": {

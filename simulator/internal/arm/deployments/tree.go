@@ -19,6 +19,8 @@ type tree struct {
 	redacted bool // secrets were removed from the request
 	started  bool // validation is complete
 
+	checksSymbolicNames bool // kernel.SymbolicNamesChecked applies
+
 	budget    expression.Budget
 	resources int // counted against mostInAll
 
@@ -28,7 +30,10 @@ type tree struct {
 }
 
 func newTree(c *arm.Call) *tree {
-	return &tree{legacy: !c.State.Has(kernel.TemplateConformance), redacted: bytes.Contains(c.Req.Body, []byte(kernel.Redacted)), planned: map[string]place{}}
+	return &tree{
+		legacy: !c.State.Has(kernel.TemplateConformance), checksSymbolicNames: c.State.Has(kernel.SymbolicNamesChecked),
+		redacted: bytes.Contains(c.Req.Body, []byte(kernel.Redacted)), planned: map[string]place{},
+	}
 }
 
 // start begins the phase after validation. Its budget is larger, because this phase parses

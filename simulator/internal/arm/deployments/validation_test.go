@@ -62,6 +62,9 @@ func TestInvalidTemplates(t *testing.T) {
 	for _, test := range []struct{ template, want string }{
 		{`null`, "properties.templateLink is required"},
 		{`{"parameters":{}}`, "Required property 'resources'"},
+		{`{"resources":"a"}`, "resources: the value must be an array"},
+		{`{"resources":{"a":` + table("a", ``) + `}}`, "To use symbolic names"},
+		{resources(innerModule("m", ``, ``, `{"resources":{}}`)), "To use symbolic names"},
 		{`{"resources":[],"output":{}}`, "Could not find member 'output'"},
 		{`{"resources":[],"variables":[]}`, "must be an object"},
 		{`{"resources":[],"variables":{"unused":"[div(1, 0)]"}}`, "variable 'unused' is not valid"},

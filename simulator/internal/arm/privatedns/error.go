@@ -48,7 +48,7 @@ func errTooManyZones(group string) *arm.Error {
 
 // errNoPolicy has a code that is reported by users and an assumed text. The rule is documented.
 func errNoPolicy(zone string) *arm.Error {
-	return arm.GatewayError(400, "BadRequest", "The resolution policy is not supported for links of the private DNS zone '"+zone+"': only those of Private Link zones have one.")
+	return arm.GatewayError(400, "BadRequest", "The resolution policy is not supported for links of the private DNS zone '"+zone+"'. Only links of Private Link zones can have a resolution policy.")
 }
 
 // errNoLinkedNetwork and errBadZone are assumed.

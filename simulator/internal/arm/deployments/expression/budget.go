@@ -21,9 +21,9 @@ func (b *Budget) Spend(steps, bytes int) error {
 func (b *Budget) Err() error {
 	switch scale := max(b.Scale, 1); {
 	case b.steps > scale*mostSteps:
-		return errTooMuch(strconv.Itoa(scale*mostSteps) + " steps in all")
+		return errTooMuch(strconv.Itoa(scale*mostSteps) + " evaluation steps, including its modules,")
 	case b.size > scale*mostSize:
-		return errTooMuch(strconv.Itoa(scale*mostSize>>20) + " MB of values in all")
+		return errTooMuch(strconv.Itoa(scale*mostSize>>20) + " MB of evaluated values, including its modules,")
 	}
 	return nil
 }

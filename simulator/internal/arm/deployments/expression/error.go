@@ -14,6 +14,18 @@ func (e *Error) Error() string { return e.Text }
 // Errorf returns an [Error].
 func Errorf(format string, args ...any) error { return &Error{fmt.Sprintf(format, args...)} }
 
+// ErrArgumentCount returns the error for a call with the wrong number of arguments. A negative
+// most means that the function has no upper limit.
+func ErrArgumentCount(function string, got, least, most int) error {
+	want := fmt.Sprint(least)
+	if most < 0 {
+		want = "at least " + want
+	} else if most > least {
+		want = fmt.Sprintf("between %d and %d", least, most)
+	}
+	return Errorf("Unable to evaluate template language function '%s'. The number of arguments is %d, but it must be %s.", function, got, want)
+}
+
 // NotSimulatedError is a part of the language that is not simulated.
 type NotSimulatedError struct{ What string }
 

@@ -188,7 +188,7 @@ func (e *Evaluator) call(n *node) (any, error) {
 			return nil, e.errFunction(n.call)
 		}
 		if len(n.args) < known.least || known.most >= 0 && len(n.args) > known.most {
-			return nil, Errorf("Unable to evaluate template language function '%s'. The number of arguments is %d.", n.call, len(n.args))
+			return nil, ErrArgumentCount(n.call, len(n.args), known.least, known.most)
 		}
 		if (name == "and" || name == "or") && !e.Legacy {
 			return e.shortCircuit(n, name == "or")
@@ -242,7 +242,7 @@ func (e *Evaluator) shortCircuit(n *node, deciding bool) (any, error) {
 // choose evaluates if, which leaves the other value alone (documented).
 func (e *Evaluator) choose(n *node) (any, error) {
 	if len(n.args) != 3 {
-		return nil, Errorf("Unable to evaluate template language function 'if'. The number of arguments is %d.", len(n.args))
+		return nil, ErrArgumentCount("if", len(n.args), 3, 3)
 	}
 	v, err := e.evaluate(n.args[0])
 	if err != nil {

@@ -44,7 +44,7 @@ func TestLanguage(t *testing.T) {
 		`[indexFromEnd(o().list, 2)]`: `"b"`, `[indexFromEnd(o().list, 4)]`: `!from 1 to its length`, `[tryIndexFromEnd(o().list, 0)]`: `null`, `[tryIndexFromEnd(createArray(o()), 1, 'name')]`: `"n"`,
 		`[lastIndexOf('é/B/b', 'B')]`: `4`, `[lastIndexOf(createArray(1, 2, 1), 1)]`: `2`, `[lastIndexOf(createArray(), 1)]`: `-1`,
 		// Mistakes.
-		`[]`: `!the end is not expected`, `[a]`: `!not valid`, `[concat('a']`: `!not valid`, `[concat('a',)]`: `!not valid`, `['a' 'b']`: `!not valid`, `['a]`: `!not valid`, `[o().]`: `!not valid`,
+		`[]`: `!unexpected end of expression`, `[a]`: `!not valid`, `[concat('a']`: `!not valid`, `[concat('a',)]`: `!not valid`, `['a' 'b']`: `!not valid`, `['a]`: `!not valid`, `[o().]`: `!not valid`,
 		`[nothing()]`: `!function 'nothing' is not valid`, `[contoso.name('a')]`: `!function 'contoso.name' is not valid`, `[listSecrets()]`: `?function 'listSecrets'`, `[providers('a')]`: `?function 'providers'`, `[not()]`: `!number of arguments is 0`, `[not(1)]`: `!'not' expects booleans, not 'Integer'`,
 		// Logic.
 		`[TRUE()]`: `true`, `[null()]`: `null`, `[bool('True')]`: `true`, `[bool(0)]`: `false`, `[bool('x')]`: `!expects`, `[int('12')]`: `12`, `[int('x')]`: `!expects`,
@@ -89,16 +89,16 @@ func TestLanguage(t *testing.T) {
 		`[copyIndex()]`: `!only be used in a resource with copy`, `[copyIndex('x')]`: `!copy name 'x'`,
 		// Bounds.
 		`[` + strings.Repeat(`concat(`, 200) + `'a'` + strings.Repeat(`)`, 200) + `]`: `?100 levels`,
-		`[` + strings.Repeat(`o()`, 1) + strings.Repeat(`.a`, 200) + `]`:              `?100 members`,
+		`[` + strings.Repeat(`o()`, 1) + strings.Repeat(`.a`, 200) + `]`:              `?100 chained property accesses`,
 		`['` + strings.Repeat(`a`, 25_000) + `']`:                                     `!length limit exceeded. Limit: '24576'`,
 		`[self()]`: `?levels of values`,
 		`[concat(` + strings.Repeat(`big(),`, 50) + `'')]`:                      `!exceeds the limit of 4194304 bytes`,
 		`[replace(big(), 'a', big())]`:                                          `!exceeds the limit`,
 		`[format('` + strings.Repeat(`{0}`, 50) + `', big())]`:                  `!exceeds the limit`,
 		`[join(range(0, 9999), big())]`:                                         `!exceeds the limit`,
-		`[length(createArray(` + strings.Repeat(`length(big()),`, 900) + `1))]`: `?MB of values in all`,
+		`[length(createArray(` + strings.Repeat(`length(big()),`, 900) + `1))]`: `?MB of evaluated values`,
 		`[length(split(big(), createArray('a', 'ab')))]`:                        `!exceeds the limit`, `[length(split(big(), createArray('b', 'c')))]`: `1`,
-		`[length(union(wide()` + strings.Repeat(`,createObject()`, 900) + `))]`:                                                                     `?MB of values in all`,
+		`[length(union(wide()` + strings.Repeat(`,createObject()`, 900) + `))]`:                                                                     `?MB of evaluated values`,
 		`[length(concat(` + strings.Repeat(`createArray(range(1, 9999), range(1, 9999), range(1, 9999), range(1, 9999)),`, 20) + `createArray()))]`: `!exceeds the limit`,
 	} {
 		got, err := evaluator().Text(text)

@@ -53,11 +53,11 @@ func parse(text string) (*node, error) {
 
 // fail returns the error for what is left of the text.
 func (p *parser) fail() error {
-	found := "the end"
+	found := "end of expression"
 	if p.text != "" {
 		found = "'" + p.text[:1] + "'"
 	}
-	return Errorf("The language expression '%s' is not valid: %s is not expected at position %d.", shorten(p.whole), found, len(p.whole)-1-len(p.text))
+	return Errorf("The language expression '%s' is not valid: unexpected %s at position %d.", shorten(p.whole), found, len(p.whole)-1-len(p.text))
 }
 
 // shorten returns a text for an error message.
@@ -110,7 +110,7 @@ func (p *parser) expression() (*node, error) {
 			return n, nil
 		}
 		if links > mostNesting {
-			return nil, errTooMuch(strconv.Itoa(mostNesting) + " members of members in an expression")
+			return nil, errTooMuch(strconv.Itoa(mostNesting) + " chained property accesses in an expression")
 		}
 		n = &node{of: n, member: member}
 	}
