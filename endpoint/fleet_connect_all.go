@@ -152,7 +152,7 @@ func conflicts(specs []Spec) map[int]error {
 	report := func(field, value string, i, j int) {
 		for _, index := range []int{i, j} {
 			other := i + j - index
-			problems[index] = invalidArgument(field, value, fmt.Sprintf("spec %d has the same value", other), "remove or correct one of the two specs")
+			problems[index] = invalidArgument(field, value, fmt.Sprintf("endpoint %s (index %d) has the same value", specs[other].EndpointID.Name, other), "remove or correct one of the two")
 		}
 	}
 	endpoints, addresses := map[string]int{}, map[string]int{}

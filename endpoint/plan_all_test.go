@@ -115,7 +115,7 @@ func TestPlanAllAnswersAtOnce(t *testing.T) {
 		}
 		began := time.Now()
 		for _, result := range w.planAll(t.Context(), t, specs, &endpoint.PlanAllOptions{Concurrency: 2}) {
-			if !errors.Is(result.Err, endpoint.ErrNotFound) || !strings.Contains(result.Err.Error(), "seen only once") {
+			if !errors.Is(result.Err, endpoint.ErrNotFound) || !strings.Contains(result.Err.Error(), "based on a single read") {
 				t.Fatalf("%s: %v", result.Spec.EndpointID.Name, result.Err)
 			}
 		}

@@ -50,7 +50,7 @@ func TestPlanIsWhatConnectDoes(t *testing.T) {
 }
 
 // onlyOnce is what a plan adds to an error that Connect and Disconnect would confirm.
-const onlyOnce = " (seen only once)"
+const onlyOnce = " (based on a single read)"
 
 // Plan refuses what Connect refuses, with the same error, but at its first look.
 func TestPlanRefusesWhatConnectRefuses(t *testing.T) {
