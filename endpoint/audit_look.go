@@ -128,7 +128,7 @@ func (a *auditing) readRegistered(ctx context.Context, endpoints map[string]priv
 		}
 	}
 	if len(unread) > 0 {
-		a.problem(wrap("audit "+strconv.Itoa(len(unread))+" of the registered endpoints, such as", unread[0].id.String(), unread[0].err))
+		a.problem(wrap("audit "+strconv.Itoa(len(unread))+" of the registered endpoints, including", unread[0].id.String(), unread[0].err))
 	}
 	return missing
 }

@@ -45,7 +45,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	case s.elsewhere.ID != "":
 		found = "cluster " + s.service.NodeGroup.Cluster + " was not found, and the endpoint is registered with " + s.elsewhere.NodeGroup.String()
 	case unverified && found == "":
-		found = "the IP address of the private endpoint cannot be read, so it cannot be confirmed as " + spec.PrivateIPAddress
+		found = "the IP address of the private endpoint cannot be read, so it cannot be compared with " + spec.PrivateIPAddress
 	case len(v.ofSpec) > 0, s.service.identified() && !s.ServiceGone:
 	case s.ServiceGone && dead(e.ConnectionStatus):
 		return nil // there is no service to compare with, and nobody can use the connection

@@ -81,8 +81,8 @@ func TestDisconnectGoesOn(t *testing.T) {
 		found  string
 		origin endpoint.Origin
 	}{
-		"while Azure deletes":      {5 * time.Second, "waiting ended while the private endpoint was Deleting", endpoint.OriginAzure},
-		"while TiDB Cloud deletes": {60 * time.Second, "waiting ended while the endpoint was Deleting", endpoint.OriginTiDBCloud},
+		"while Azure deletes":      {5 * time.Second, "stopped waiting while the private endpoint was Deleting", endpoint.OriginAzure},
+		"while TiDB Cloud deletes": {60 * time.Second, "stopped waiting while the endpoint was Deleting", endpoint.OriginTiDBCloud},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

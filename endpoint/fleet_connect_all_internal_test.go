@@ -22,11 +22,11 @@ func TestConflicts(t *testing.T) {
 		want  map[int]string
 	}{
 		"none":                            {[]Spec{spec("a", "x", "10.0.0.4"), spec("b", "x", "10.0.0.5"), spec("c", "y", "10.0.0.4"), spec("d", "x", ""), spec("e", "x", "")}, nil},
-		"one endpoint":                    {[]Spec{spec("a", "x", ""), spec("b", "x", ""), spec("A", "y", "")}, map[int]string{0: "endpoint ID, spec 2", 2: "endpoint ID, spec 0"}},
-		"one endpoint thrice":             {[]Spec{spec("a", "x", ""), spec("a", "x", ""), spec("a", "x", "")}, map[int]string{0: "endpoint ID, spec 2", 1: "endpoint ID, spec 0", 2: "endpoint ID, spec 0"}},
-		"one address":                     {[]Spec{spec("a", "x", "10.0.0.4"), spec("b", "X", "10.0.0.4")}, map[int]string{0: "private IP address, spec 1", 1: "private IP address, spec 0"}},
-		"one address thrice":              {[]Spec{spec("a", "x", "10.0.0.4"), spec("b", "x", "10.0.0.4"), spec("c", "x", "10.0.0.4")}, map[int]string{0: "private IP address, spec 2", 1: "private IP address, spec 0", 2: "private IP address, spec 0"}},
-		"one endpoint of the one address": {[]Spec{spec("a", "x", "10.0.0.4"), spec("a", "x", "10.0.0.4")}, map[int]string{0: "endpoint ID, spec 1", 1: "endpoint ID, spec 0"}},
+		"one endpoint":                    {[]Spec{spec("a", "x", ""), spec("b", "x", ""), spec("A", "y", "")}, map[int]string{0: "endpoint ID, index 2", 2: "endpoint ID, index 0"}},
+		"one endpoint thrice":             {[]Spec{spec("a", "x", ""), spec("a", "x", ""), spec("a", "x", "")}, map[int]string{0: "endpoint ID, index 2", 1: "endpoint ID, index 0", 2: "endpoint ID, index 0"}},
+		"one address":                     {[]Spec{spec("a", "x", "10.0.0.4"), spec("b", "X", "10.0.0.4")}, map[int]string{0: "private IP address, index 1", 1: "private IP address, index 0"}},
+		"one address thrice":              {[]Spec{spec("a", "x", "10.0.0.4"), spec("b", "x", "10.0.0.4"), spec("c", "x", "10.0.0.4")}, map[int]string{0: "private IP address, index 2", 1: "private IP address, index 0", 2: "private IP address, index 0"}},
+		"one endpoint of the one address": {[]Spec{spec("a", "x", "10.0.0.4"), spec("a", "x", "10.0.0.4")}, map[int]string{0: "endpoint ID, index 1", 1: "endpoint ID, index 0"}},
 	} {
 		got := conflicts(test.specs)
 		if len(got) != len(test.want) {

@@ -140,8 +140,8 @@ func (m *member) mayBeAt(removed, wanted NodeGroupID) bool {
 // These errors end the run of a member that must settle a removal before it connects. Like any
 // other error, they are first confirmed by repeated reads.
 var (
-	errRemoveFirst    = errors.New("the removal that was requested before this spec must finish first")
-	errCleanUpFirst   = errors.New("the registration at the former node group must be deleted first")
+	errRemoveFirst    = errors.New("an earlier removal must finish before this spec is applied")
+	errCleanUpFirst   = errors.New("the registration in the previous node group must be deleted first")
 	errNothingDeleted = errors.New("the canceled removal has not deleted anything")
 )
 

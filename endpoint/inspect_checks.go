@@ -41,14 +41,14 @@ func (in *inspecting) checkCluster() Check {
 // remedyNoCluster depends on what is left in Azure: the deletion of a cluster deletes
 // its endpoint service and leaves dead endpoints.
 func (in *inspecting) remedyNoCluster() Advice {
-	const correct = "specify[ with {Spec.NodeGroup}] a cluster in the API key's organization"
+	const correct = "specify a cluster in the API key's organization[ with {Spec.NodeGroup}]"
 	switch {
 	case in.azureErr == nil && dead(in.endpoint.ConnectionStatus):
 		return "if the cluster was deleted, delete what is left of the endpoint[ with {Client.Disconnect}]; otherwise " + correct
 	case errors.Is(in.azureErr, privatelink.ErrNotFound):
-		return correct + "; if it was deleted, nothing is left to do, because the endpoint is gone as well"
+		return correct + "; if the cluster was deleted, no action is needed, because the endpoint no longer exists either"
 	}
-	return correct + ", namely the cluster that the endpoint was created for"
+	return correct + "; it must be the cluster that the endpoint was created for"
 }
 
 // checkService is skipped if the cluster cannot be read, which has a check of its own.
@@ -63,7 +63,7 @@ func (in *inspecting) checkService() Check {
 // reports.
 func (in *inspecting) checkElsewhere() Check {
 	if in.hereErr != nil && in.connectionsErr != nil {
-		return skipped(CheckNameElsewhere, "the connections could not be listed, see "+string(CheckNameActive))
+		return skipped(CheckNameElsewhere, "the connections could not be listed; see "+string(CheckNameActive))
 	}
 	return in.verification.checkElsewhere()
 }
@@ -99,7 +99,7 @@ func (in *inspecting) checkActive() Check {
 		return failed(name, status.String(), remedyAccept)
 	case status == StatusPending:
 		return failed(name, status.String()+age, cmp.Or(failure.Text(in.here.overdue(in.since, time.Now())),
-			"wait until it is Active[ with {Endpoint.WaitUntilActive} or {Client.Connect}], about 5 minutes after it was accepted. If it is Pending for more than "+failure.Text(minutes(awaitedActive.patience())+", "+supportTicket(in.group))))
+			"wait until it is Active[ with {Endpoint.WaitUntilActive} or {Client.Connect}], which takes about 5 minutes after it is accepted. If it is Pending for more than "+failure.Text(minutes(awaitedActive.patience())+", "+supportTicket(in.group))))
 	}
 	return failed(name, "the status "+status.String()+" is not known", "check the endpoint in the TiDB Cloud console")
 }
@@ -154,7 +154,7 @@ func (in *inspecting) checkHostName() Check {
 	case errors.As(in.resolveErr, &missing) && missing.IsNotFound, in.resolveErr == nil && len(in.resolved) == 0:
 		return failed(name, "no DNS record was found for "+host,
 			"if the endpoint has just become Active, wait until TiDB Cloud has created the record. Otherwise check for a private DNS zone that hides the record, and add the record to that zone. "+
-				"Also check for custom DNS servers in the virtual network, which see a private DNS zone only if they forward to 168.63.129.16, and for a resolver that drops private IP addresses from public responses (rebinding protection)")
+				"If the virtual network has custom DNS servers, they must forward to 168.63.129.16 to resolve a private DNS zone. Also check for a resolver that drops private IP addresses from public responses (rebinding protection)")
 	case in.resolveErr != nil:
 		return failed(name, host+" could not be resolved: "+in.resolveErr.Error(), "check the DNS resolver of this machine")
 	case want == "":
@@ -192,10 +192,10 @@ func (in *inspecting) checkReachable() Check {
 			"check in the TiDB Cloud console that the cluster is running and not paused; then check for a firewall that rejects the connection")
 	case errors.Is(in.dialErr, context.DeadlineExceeded), errors.As(in.dialErr, &timeout) && timeout.Timeout():
 		return failed(name, in.dialled+" does not respond",
-			"run this on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes, the network security groups of both subnets, and whether the cluster is paused")
+			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes, the network security groups of both subnets, and whether the cluster is paused")
 	case errors.Is(in.dialErr, syscall.ENETUNREACH), errors.Is(in.dialErr, syscall.EHOSTUNREACH):
 		return failed(name, in.dialled+" has no route from this machine",
-			"run this on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes")
+			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes")
 	}
 	return failed(name, in.dialled+": "+in.dialErr.Error(), "check the routes and network security groups between this machine and the endpoint")
 }

@@ -137,7 +137,7 @@ func brokenSituations() map[string]broken {
 		"discovered": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.create(t); time.Sleep(time.Hour) },
 			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint; Client.Connect does this", connect), false},
 		"pending": {simulator.Cluster{}, func(t *testing.T, w *repaired) { accept(t, w); time.Sleep(time.Minute) },
-			one(endpoint.CheckNameActive, "Pending", "wait until it is Active with Endpoint.WaitUntilActive or Client.Connect, about 5 minutes after it was accepted", await(6*time.Minute)), false},
+			one(endpoint.CheckNameActive, "Pending", "wait until it is Active with Endpoint.WaitUntilActive or Client.Connect, which takes about 5 minutes after it is accepted", await(6*time.Minute)), false},
 		"failed": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
 			check(t, w.sim.FailNextAcceptance(w.cluster.ClusterID, "no ip"))
 			accept(t, w)
@@ -166,7 +166,7 @@ func brokenSituations() map[string]broken {
 			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "if the problem persists, the private endpoint was replaced: " + bothSides, anew},
 		}, false},
 		"deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteInAzure(t, true) }, []advice{
-			{endpoint.CheckNameProvisioned, "there is no such private endpoint, while TiDB Cloud shows it as Active", "check again in a minute", await(time.Minute)},
+			{endpoint.CheckNameProvisioned, "there is no such private endpoint, but TiDB Cloud shows it as Active", "check again in a minute", await(time.Minute)},
 			{endpoint.CheckNameProvisioned, "there is no such private endpoint", "if it is still missing, " + bothSides, anew},
 		}, false},
 		"being deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteInAzure(t, false) },
@@ -229,7 +229,7 @@ func brokenSituations() map[string]broken {
 		"host resolves elsewhere": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.machine.addresses = []string{"10.9.9.9"} },
 			one(endpoint.CheckNameHostName, "resolves to 10.9.9.9", "correct the private DNS zone", func(t *testing.T, w *repaired) { w.machine = near() }), false},
 		"wrong network": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.machine.dialErr = unreachable },
-			one(endpoint.CheckNameReachable, "does not respond", "run this on a machine in the endpoint's virtual network", func(t *testing.T, w *repaired) { w.machine = near() }), false},
+			one(endpoint.CheckNameReachable, "does not respond", "run this check on a machine in the endpoint's virtual network", func(t *testing.T, w *repaired) { w.machine = near() }), false},
 	}
 }
 

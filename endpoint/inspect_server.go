@@ -137,7 +137,7 @@ func (in *inspecting) checkServer() Check {
 	case s.version == "":
 		return failed(name, in.dialled+" accepts connections and closes them without a greeting", "check in the TiDB Cloud console whether the cluster is restarting; otherwise "+remedyOther)
 	case s.err == nil:
-		return failed(name, fmt.Sprintf("the server %q does not offer TLS", s.version), "do not send a password to this server: TiDB Cloud offers TLS, so "+remedyOther)
+		return failed(name, fmt.Sprintf("the server %q does not offer TLS", s.version), "do not send a password to this server, because TiDB Cloud does offer TLS; "+remedyOther)
 	}
 	return failed(name, fmt.Sprintf("the server %q sends a greeting, but the TLS handshake fails: %v", s.version, s.err),
 		"check for a firewall or proxy that inspects TLS traffic, and exempt "+failure.Text(in.dialled)+" from it")
@@ -167,7 +167,7 @@ func (in *inspecting) checkCertificate(s greeted) Check {
 	}
 	if host := in.here.Host; host != "" && leaf.VerifyHostname(host) != nil {
 		return failed(name, found+", not for "+host,
-			"connect with a host name that the certificate covers, using a private DNS zone record that points it to "+failure.Text(in.endpointAddress())+"; if that is not possible, configure the driver to verify only the issuer (VERIFY_CA), and "+failure.Text(supportTicket(in.group)))
+			"connect with a host name that the certificate covers, and add a private DNS zone record that points that name to "+failure.Text(in.endpointAddress())+"; if that is not possible, configure the driver to verify only the issuer (VERIFY_CA), and "+failure.Text(supportTicket(in.group)))
 	}
 	return passed(name, found)
 }

@@ -207,7 +207,7 @@ func TestInspectTheClouds(t *testing.T) {
 		"unregistering": {spoilt()["being deleted"].spoil,
 			expected{endpoint.CheckNameActive: failed, endpoint.CheckNameReachable: skipped}, "the endpoint is being deleted from this node group"},
 		"deleted in Azure": {spoil("replaced in Azure"), expected{endpoint.CheckNameProvisioned: failed, endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped, endpoint.CheckNameSpec: skipped,
-			endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameReachable: skipped}, "there is no such private endpoint, while TiDB Cloud shows it as Active; check again"},
+			endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameReachable: skipped}, "there is no such private endpoint, but TiDB Cloud shows it as Active; check again"},
 		"replaced in Azure": {func(t *testing.T, w *world) { spoil("replaced in Azure")(t, w); w.create(t) },
 			expected{endpoint.CheckNameConnection: failed, endpoint.CheckNameReachable: skipped}, "the private endpoint was replaced"},
 		"disconnected behind TiDB Cloud's back": {func(t *testing.T, w *world) {

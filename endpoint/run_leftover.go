@@ -52,9 +52,9 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	}
 	switch {
 	case gone && registration == "":
-		return "the private endpoint is deleted in Azure, and no registration was listed", false
+		return "the private endpoint has been deleted in Azure, and no registration was listed", false
 	case gone, deleted && e.ProvisioningState == privatelink.ProvisioningStateDeleting && registration != "":
-		left = "the private endpoint is deleted in Azure, but " + registration
+		left = "the private endpoint has been deleted in Azure, but " + registration
 		if !gone {
 			left = "Azure has started to delete the private endpoint, but " + registration
 		}
@@ -63,11 +63,11 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		}
 		return left, true
 	case r.Deleted.remove && !r.Begun.remove && registration != "":
-		return "it is unknown whether the private endpoint is deleted in Azure, and " + registration, true
+		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):
 		return "the endpoint is not registered with TiDB Cloud, but the private endpoint may remain in Azure", true
 	case r.Deleted.unregister && !connection.Status.registered():
-		return "its registration with TiDB Cloud is already deleted, but the private endpoint remains in Azure", true
+		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:
 		return "it is unknown whether TiDB Cloud has deleted registration " + connection.ID + ", and the private endpoint remains in Azure", true
 	case judge(r.spec, r.service.Snapshot(), e, r.Paired).ready:

@@ -99,7 +99,7 @@ func (r *run) interrupted(action Action, err error) error {
 			}
 		}
 	}
-	fault.Found = "waiting ended while " + state + ": " + err.Error()
+	fault.Found = "stopped waiting while " + state + ": " + err.Error()
 	if r.Trouble.Looks > 0 {
 		fault.Found += "; the last read failed: " + r.Trouble.Conclusion
 	}

@@ -187,7 +187,7 @@ func (s EndpointSnapshot) fromService(service ServiceSnapshot, targets bool) (di
 		differences = append(differences, difference{"region", s.Region, service.Region + ", the cluster's region", "create a private endpoint in " + failure.Text(service.Region)})
 	}
 	if service.identified() && !targets {
-		differences = append(differences, difference{"target", s.ServiceID, service.ResourceID, "create another private endpoint for this cluster, or delete this one"})
+		differences = append(differences, difference{"target", s.ServiceID, service.ResourceID, "create another private endpoint for this cluster, or delete the existing endpoint"})
 	}
 	return differences
 }

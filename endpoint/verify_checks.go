@@ -25,7 +25,7 @@ func (v *verification) checkProvisioned() Check {
 	case v.idErr != nil:
 		return skipped(name, v.unread())
 	case errors.Is(v.azureErr, privatelink.ErrNotFound) && v.listed():
-		return failed(name, "there is no such private endpoint, while TiDB Cloud shows it as "+v.here.Status.String(),
+		return failed(name, "there is no such private endpoint, but TiDB Cloud shows it as "+v.here.Status.String(),
 			"check again in a minute, because either cloud may be returning stale data; if it is still missing, "+remedyAnew)
 	case errors.Is(v.azureErr, privatelink.ErrNotFound):
 		return failed(name, "there is no such private endpoint", "create it[ with {Client.Connect}], or copy the Resource ID from its Properties page again")
@@ -57,7 +57,7 @@ func (v *verification) checkTarget() Check {
 		return passed(name, connection.ServiceID)
 	}
 	if aliasOf(connection.ServiceID, v.service) {
-		return failed(name, "it connects to the alias "+connection.ServiceID+", and TiDB Cloud has not seen the endpoint yet",
+		return failed(name, "it connects to the alias "+connection.ServiceID+", and TiDB Cloud has not discovered the endpoint yet",
 			"verify again in a minute; if TiDB Cloud still does not list it, the alias belongs to another service")
 	}
 	found := "it connects to " + connection.ServiceID
@@ -123,7 +123,7 @@ func (v *verification) checkService() Check {
 	case v.service.Status == ServiceStatusActive:
 		return passed(name, v.service.Status.String())
 	case v.service.Status == ServiceStatusDeleting:
-		return failed(name, v.service.Status.String(), "use another cluster: this one is being deleted; delete what is left of the endpoint[ with {Client.Disconnect}]")
+		return failed(name, v.service.Status.String(), "use another cluster, because this cluster is being deleted; also delete what is left of the endpoint[ with {Client.Disconnect}]")
 	case v.service.Status == ServiceStatusFailed:
 		return failed(name, v.service.Status.String(), failure.Text(supportTicket(v.service.NodeGroup)))
 	}
@@ -154,7 +154,7 @@ func (v *verification) checkElsewhere() Check {
 // remedyElsewhere returns the remedy for an endpoint that another node group lists.
 func (v *verification) remedyElsewhere(there NodeGroupID) Advice {
 	if v.registered() {
-		return "delete the registration there[ with {Endpoint.Unregister}]: the endpoint is registered here"
+		return "delete the registration in the other node group[ with {Endpoint.Unregister}], because the endpoint is registered in this node group"
 	}
 	return "specify that node group[ with {Spec.NodeGroup}] if it is the intended one; otherwise, if nobody needs the endpoint there, delete it[ with {Client.Disconnect}] and create it again[ with {Client.Connect}] for " + failure.Text(v.group.String())
 }
@@ -165,7 +165,7 @@ func (v *verification) checkTiDBCloud() Check {
 	case v.idErr != nil:
 		return skipped(name, v.unread())
 	case v.registered():
-		return skipped(name, "the endpoint is "+v.here.Status.String()+" here already")
+		return skipped(name, "the endpoint is "+v.here.Status.String()+" in this node group already")
 	case v.hereErr != nil, v.here.Status == StatusFailed, v.here.Status == StatusDeleting:
 		return v.failedHere(name)
 	case !v.validated:

@@ -49,7 +49,7 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 		return "assign the Network Contributor role on the resource to your Azure identity"
 	case http.StatusNotFound:
 		if reply.ErrorCode != "" {
-			return "look up the error code in the Azure documentation; it does not mean that the resource is missing"
+			return "look up the error code in the Azure documentation; this error does not mean that the resource is missing"
 		}
 		return remedyNotAzure
 	case http.StatusPreconditionFailed:
@@ -115,7 +115,7 @@ func remedyWithoutReply(err error) failure.Advice {
 func remedyByCode(code string) failure.Advice {
 	switch codeOfAzure(code) {
 	case failure.CodeRegionNotAllowed:
-		return "no role can lift this restriction; use a subscription that may deploy to the cluster's region, or ask Azure support for access to the region"
+		return "no role can lift this restriction; use a subscription that is allowed to deploy to the cluster's region, or ask Azure support for access to the region"
 	case failure.CodeDenyAssignment:
 		return "no role overrides a deny assignment; ask the owner of the deployment stack or managed application that created it to make the change, or to exclude your identity from the deny settings"
 	case failure.CodeSubscriptionDisabled:

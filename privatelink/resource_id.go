@@ -20,7 +20,7 @@ func parseResourceID(field, id, resourceType string) (*arm.ResourceID, error) {
 		return nil, failure.InvalidArgument(field, id, "not a valid Azure resource ID", idRemedy(resourceType))
 	}
 	if got := parsed.ResourceType.String(); !strings.EqualFold(got, resourceType) {
-		return nil, failure.InvalidArgument(field, id, "the resource type is "+got+", but must be "+resourceType, idRemedy(resourceType))
+		return nil, failure.InvalidArgument(field, id, "the resource type is "+got+", but it must be "+resourceType, idRemedy(resourceType))
 	}
 	return parsed, nil
 }

@@ -68,7 +68,7 @@ func TestParseRefuses(t *testing.T) {
 	for _, test := range []struct{ name, kind, id, want string }{
 		{"empty", "endpoint", "", "the ID is empty"},
 		{"a name alone", "endpoint", "tidb", "not a valid Azure resource ID"},
-		{"service for endpoint", "endpoint", servicePath, "Microsoft.Network/privateLinkServices, but must be Microsoft.Network/privateEndpoints"},
+		{"service for endpoint", "endpoint", servicePath, "Microsoft.Network/privateLinkServices, but it must be Microsoft.Network/privateEndpoints"},
 		{"endpoint for service", "service", endpointPath, "but must be Microsoft.Network/privateLinkServices"},
 		{"network for subnet", "subnet", strings.TrimSuffix(subnetPath, "/subnets/apps"), "but must be Microsoft.Network/virtualNetworks/subnets"},
 		{"child of an endpoint", "endpoint", endpointPath + "/manualPrivateLinkServiceConnections/c", "but must be Microsoft.Network/privateEndpoints"},

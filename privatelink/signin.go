@@ -57,7 +57,7 @@ func newSignInError(err error) *signInError {
 	switch {
 	case errors.Is(err, errTokenTimeout):
 		e.temporary = true
-		e.advice = "check your network connection and proxy settings, then try again; if a person must sign in, call the credential's Authenticate method first"
+		e.advice = "check your network connection and proxy settings, then try again; for interactive sign-in, call the credential's Authenticate method first"
 	case resp != nil:
 		e.describe(resp)
 	case unreachable, errors.As(err, &network), errors.Is(err, ErrTemporary):

@@ -238,7 +238,7 @@ func (f Fault) String() string {
 	case f.For > 0:
 		text += ", for " + f.For.String()
 	case f.Times < 0:
-		text += ", from then on"
+		text += ", indefinitely"
 	case f.Times > 1:
 		text += fmt.Sprintf(", %d times", f.Times)
 	}

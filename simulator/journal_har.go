@@ -149,7 +149,7 @@ func harOf(e Entry) harEntry {
 	}
 	h.Response.Content = harContent{Size: x.ResponseSize, harBody: harBody{fieldOf(x.ResponseHeader, "Content-Type"), string(x.ResponseBody)}}
 	if x.ResponseSize > maxKeptBody {
-		h.Response.Content.Comment = "the journal keeps the first 64 KiB"
+		h.Response.Content.Comment = "the journal keeps only the first 64 KiB"
 	}
 	return h
 }

@@ -390,6 +390,6 @@ func (s *Simulator) recordCall(now time.Time, name string, args any, caller stri
 func (s *Simulator) keep(step savedStep) {
 	step.Rules, step.IDs = kernel.NewestRule, s.state.IDPosition()
 	if !s.recorder.add(step) {
-		s.journal.add(heldEntry{Entry: Entry{Time: step.At, Cloud: string(kernel.None), Resource: "what Save needs", From: "recorded", To: "forgotten: it exceeds Options.RecordBytes"}})
+		s.journal.add(heldEntry{Entry: Entry{Time: step.At, Cloud: string(kernel.None), Resource: "the recording for Save", From: "recorded", To: "discarded: it exceeds Options.RecordBytes"}})
 	}
 }

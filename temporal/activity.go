@@ -87,7 +87,7 @@ type activities struct {
 func (a *activities) client(ctx context.Context, key string) (*endpoint.Client, error) {
 	// A retry fails instead of waiting, so a hanging call occupies only one activity slot.
 	if _, busy := a.resolving.LoadOrStore(key, true); busy {
-		return nil, credentialsError(key, "an earlier call of Resolve has not returned; check the secret store that Resolve reads")
+		return nil, credentialsError(key, "an earlier call to Resolve has not returned; check the secret store that Resolve reads")
 	}
 	defer a.resolving.Delete(key)
 	a.mu.Lock()

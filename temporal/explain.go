@@ -15,7 +15,7 @@ import (
 const (
 	opContact = "contact fleet"
 	// stuckRemedy applies to a workflow that the current workers cannot run.
-	stuckRemedy = "deploy workers that can run it (its history shows the failure); if none can, terminate the workflow and call Set, which recovers the fleet"
+	stuckRemedy = "deploy workers that can run the workflow (its history shows the failure); if no worker can run it, terminate the workflow and call Set, which recovers the fleet"
 )
 
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.
@@ -55,7 +55,7 @@ func (c *Client) explainTimeout(ctx context.Context, key string, err error) erro
 		explained.Found = fmt.Sprintf("no worker polls the task queue %q", queue)
 		explained.Remedy = "start a worker on that task queue (with Worker Versioning, also run temporal worker deployment set-current-version)"
 	case polled.IsZero():
-		explained.Found = fmt.Sprintf("the workflow is on the task queue %q, which no worker polls, and the client uses %q", queue, c.queue)
+		explained.Found = fmt.Sprintf("the workflow is on the task queue %q, which no worker polls, but the client uses %q", queue, c.queue)
 		explained.Remedy = "terminate the workflow and call Set to move it to the client's task queue"
 	case tries > 1:
 		explained.Found = fmt.Sprintf("the workflow is stuck: its task has failed or timed out %d times", tries-1)

@@ -69,7 +69,7 @@ func remedyForbidden(op call) failure.Advice {
 	remedy := failure.Advice("use an API key with the Organization Owner or Project Owner role in the organization that owns the resource")
 	switch {
 	case op.method != http.MethodGet:
-		return remedy + "; if the key has that role, check in the TiDB Cloud console whether the cluster was deleted or this operation is temporarily disabled in the API"
+		return remedy + "; if the key has that role, check in the TiDB Cloud console whether the cluster was deleted or whether this operation is temporarily disabled in the API"
 	case op.about.ClusterID != "":
 		return remedy + "; if the key has that role, check in the TiDB Cloud console whether the cluster was deleted"
 	}

@@ -68,7 +68,7 @@ func (c *Client) confirmMissing(ctx context.Context, op call, resp *http.Respons
 	if c.unlisted(ctx, op.about, resp) {
 		failed.Err = failure.Mark(ErrNotFound, responseError(resp))
 		failed.Found += "; TiDB Cloud does not list the resource"
-		failure.Advise(failed, remedyNotFound)
+		failed = failure.Advise(failed, remedyNotFound)
 	}
 	return failed
 }

@@ -53,7 +53,7 @@ func (a *app) audit() *cobra.Command {
 		long: `Find orphaned, broken and duplicate private endpoints in Azure and TiDB Cloud.
 
 The audit reports private endpoints that are not registered in TiDB Cloud, registrations whose
-private endpoint no longer exists or has another IP address, endpoints that no longer carry traffic,
+private endpoint no longer exists or has a different IP address, endpoints that no longer carry traffic,
 and subnets with more than one endpoint for the same service. Each finding shows whether the
 endpoint is safe to delete and how to fix the problem. The audit changes nothing.
 

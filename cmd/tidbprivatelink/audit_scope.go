@@ -57,7 +57,7 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 			}
 		}
 		if len(scope.ClusterIDs) == 0 {
-			return scope, nil, errors.New("the API key has access to no cluster on Azure, so there is nothing to compare the private endpoints with")
+			return scope, nil, errors.New("the API key cannot access any cluster on Azure, so there is nothing to compare the private endpoints with")
 		}
 	}
 	for _, subscription := range slices.Sorted(maps.Keys(others)) {
@@ -79,7 +79,7 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 func (s *session) pausedClusters(ctx context.Context, ids []string) (warnings []string) {
 	for _, id := range ids {
 		if state := s.cluster(ctx, id).State; stoppedState(state) == statePaused {
-			warnings = append(warnings, fmt.Sprintf("cluster %s is %s; none of its endpoints works until it has been resumed", s.clusterLabel(ctx, id), state))
+			warnings = append(warnings, fmt.Sprintf("cluster %s is %s; its endpoints will not work until the cluster has resumed", s.clusterLabel(ctx, id), state))
 		}
 	}
 	return warnings

@@ -49,7 +49,7 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 		flags: func(flags *pflag.FlagSet) {
 			n.flags(flags)
 			pastedVar(flags, &w.subnet, "subnet", "Delete the endpoint only if it is in this `subnet` (resource ID or VNET/SUBNET)")
-			flags.BoolVar(&dryRun, "dry-run", false, "Show what would be deleted without deleting it (exit code 3 if there is anything)")
+			flags.BoolVar(&dryRun, "dry-run", false, "Show what would be deleted without deleting it (exit code 3 if there is anything to delete)")
 			flags.BoolVarP(&yes, "yes", "y", false, "Delete without prompting for confirmation")
 		},
 		check: func() error {

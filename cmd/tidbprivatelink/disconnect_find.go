@@ -48,7 +48,7 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	}
 	elsewhere := inAnotherGroup(id, found)
 	if nameAlone(text) && n.resourceGroup == "" { // the group is only a default, so the user may mean the other endpoint
-		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm the group that was searched"
+		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm that you meant this resource group"
 		return d, elsewhere
 	}
 	d.inDoubt, d.warnings = nameAlone(text), []string{elsewhere.Found + "; " + elsewhere.Remedy}

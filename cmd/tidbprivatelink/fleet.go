@@ -82,7 +82,7 @@ func (a *app) fleet() *cobra.Command {
 	var o fleetOptions
 	var file *fleetFile
 	return a.command(verb{
-		use: "fleet", short: "Connect, prune or delete the endpoints of a YAML file", args: endpoints(0, 0),
+		use: "fleet", short: "Connect, prune or delete the endpoints in a YAML file", args: endpoints(0, 0),
 		long: `Create and connect all the private endpoints that are listed in a YAML or JSON file.
 
 The command does the same as "connect" for each endpoint, and stays within the API rate limits of
@@ -90,7 +90,7 @@ both clouds. If one endpoint fails, the others continue. Run the command again t
 endpoints. If the tags of an existing endpoint differ from the file, the command prints a warning.
 To apply them, pass --update-tags or set "updateTags: true" at the top of the file.
 
-If the file has a name, the endpoints that it creates are tagged with that name. --prune deletes the
+If the file sets "name", the command tags each endpoint it creates with that name. --prune deletes the
 tagged endpoints that the file no longer lists, and --delete deletes all of them. Both show a plan
 and prompt for confirmation. Neither deletes an endpoint that the fleet did not create.
 
@@ -152,7 +152,7 @@ func (o *fleetOptions) register(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.delete, "delete", false, "Delete all endpoints that this fleet created, and connect nothing")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")
 	flags.IntVar(&o.maxDeletions, "max-deletions", 0, "Fail if more than this `number` of endpoints would be deleted (default with --prune: half of the fleet)")
-	flags.BoolVar(&o.allClusters, "all-clusters", false, "Also delete the fleet's endpoints at clusters that the file does not use")
+	flags.BoolVar(&o.allClusters, "all-clusters", false, "Also delete the fleet's endpoints in clusters that the file does not use")
 }
 
 func (o fleetOptions) deletes() bool { return o.prune || o.delete }
@@ -180,7 +180,7 @@ func (o fleetOptions) checkFile(f *fleetFile) error {
 	case len(f.Endpoints) == 0 && !o.delete:
 		return usage("--file "+o.file, looksLike("the file lists no endpoints"))
 	case f.Name == "" && o.deletes():
-		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field, and use the disconnect command for endpoints that were created without it", o.file)
+		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field, and use the disconnect command for endpoints that were created before the fleet had a name", o.file)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; to confirm this and delete the registration, use the audit command", id))
 	}
 	for _, subscription := range r.deletions.Unsearched {
-		r.warnings = append(r.warnings, fmt.Sprintf("subscription %s cannot be listed with your Azure credential; endpoints of the fleet that you cannot read there are not deleted", subscription))
+		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; any of the fleet's endpoints that you cannot read in that subscription will not be deleted", subscription))
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ page of the TiDB Cloud console.
 
 An endpoint is shown as Active only if it works: both clouds report it as connected, it is
 registered with its own IP address, and the cluster is not paused. In JSON and YAML output, "state"
-is this result, "reason" explains any other state, and "status" is the value that TiDB Cloud reports.
+is the result of these checks, "reason" explains any state other than Active, and "status" is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
 Active. The exit code is 1 if none of the endpoints can be read.`,

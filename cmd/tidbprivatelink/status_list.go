@@ -57,7 +57,7 @@ func (s *session) listDocument(ctx context.Context, all []surveyed, options list
 	}
 	d.tabulate(piped).rows, d.notes = screen, reasons.lines()
 	if options.brokenOnly && len(all) == 0 {
-		d.next = "No endpoint is broken.\n"
+		d.next = "No endpoints are broken.\n"
 	}
 	return d, err
 }

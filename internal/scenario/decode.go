@@ -47,7 +47,7 @@ type decoder struct{ values int }
 // resolve counts a value and follows it if it is an alias.
 func (d *decoder) resolve(node *yaml.Node) (*yaml.Node, error) {
 	if d.values++; d.values > maxValues {
-		return nil, errorAt(node.Line, "the file has more than %d keys and values, including those that aliases repeat", maxValues)
+		return nil, errorAt(node.Line, "the file has more than %d keys and values, including those repeated by YAML aliases", maxValues)
 	}
 	if node.Kind == yaml.AliasNode {
 		return node.Alias, nil
@@ -160,7 +160,7 @@ func (d *decoder) field(key, value *yaml.Node, entry reflect.Value, at position)
 	if key.Value == "Format" && entry.Type() == reflect.TypeFor[file]() {
 		return errorAt(key.Line, "this is a saved simulator state, not a scenario; load it as a state file")
 	}
-	return errorAt(key.Line, "unknown field %q; the fields here are %s", key.Value, strings.Join(known, ", "))
+	return errorAt(key.Line, "unknown field %q; the valid fields are %s", key.Value, strings.Join(known, ", "))
 }
 
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")

@@ -124,7 +124,7 @@ func TestSubnetsWithoutPrefix(t *testing.T) {
 var invalidFiles = map[string]string{
 	"# nothing\n":                        "the file is empty",
 	"- a":                                `line 1: the file must consist of "key: value" pairs`,
-	"clusters:\n- name: a\n  regoin: x":  `line 3: unknown field "regoin"; the fields here are name, id, region`,
+	"clusters:\n- name: a\n  regoin: x":  `line 3: unknown field "regoin"; the valid fields are name, id, region`,
 	"clusters:\n- name: a\n  Name: b":    "line 3: Name is already set on line 2",
 	"clusters:\n  name: a":               "line 2: clusters must be a list",
 	"clusters:\n- id: 1\n- id: 1":        "line 3: cluster 1 already exists",

@@ -109,8 +109,8 @@ Control API:
   POST   /_sim/reset              Reset the simulator to its scenario, keeping the same seed
   POST   /_sim/inspect            Diagnose an endpoint, if this server supports it:
                                   {"clusterId":"1078","nodeGroupId":"1079","endpointId":"/subscriptions/..."}
-  POST   /_sim/plan-disconnect    List the actions that delete an endpoint; same body as inspect
-  GET    /_sim/verdicts           Get a snapshot and whether each registered endpoint works
+  POST   /_sim/plan-disconnect    List the steps to delete an endpoint; same body as inspect
+  GET    /_sim/verdicts           Get a snapshot and check whether each registered endpoint works
   GET    /_sim/environment        Get the environment variables, including secrets
   GET    /_sim/endpoints          List the loopback address of each ACTIVE endpoint
 
