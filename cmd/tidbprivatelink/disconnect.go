@@ -30,8 +30,11 @@ func (a *app) disconnect() *cobra.Command {
 database connections that use the endpoint.
 
 The command deletes the Azure private endpoint first, then the registration, and waits until both
-are gone. If Azure denies the deletion, nothing is deleted. The command is idempotent, so you can
-run it again after an interruption.
+are gone. If Azure denies the deletion, nothing is deleted. The exception is a Rejected or
+Disconnected endpoint, which is unregistered first. The command is idempotent, so you can run it
+again after an interruption.
+
+To delete an endpoint of a deleted cluster, pass that cluster's ID with --cluster.
 
 If the default resource group has no endpoint with the given name, but the cluster has one in
 another group, the command fails and prints that endpoint's resource ID.

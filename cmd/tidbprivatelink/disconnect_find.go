@@ -72,6 +72,8 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	}
 	found, inAzure, err := s.endpointsNamed(ctx, d.spec, id)
 	switch {
+	case errors.Is(err, endpoint.ErrNotFound):
+		return n.searchWithoutCluster(ctx, s, w, id, d.spec.NodeGroup)
 	case err != nil:
 	case len(found) > 1:
 		err = ambiguous(id.Name, found)
@@ -79,8 +81,73 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		d.spec, err = n.spec(s.defaults, w, found[0])
 	case !inAzure:
 		d.warnings = []string{fmt.Sprintf("the cluster has no endpoint named %s in TiDB Cloud, but Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group", id.Name)}
+	default:
+		d.warnings, err = n.checkOtherClusters(ctx, s, id)
 	}
 	return d, err
+}
+
+// searchWithoutCluster finds an endpoint in Azure alone, because its cluster may have been deleted.
+// Disconnect still refuses an endpoint that is connected to another cluster.
+func (n names) searchWithoutCluster(ctx context.Context, s *session, w wish, id privatelink.PrivateEndpointID, group endpoint.NodeGroupID) (d deletion, err error) {
+	missing := &endpoint.Error{
+		Op: "find endpoint " + id.Name, Found: fmt.Sprintf("TiDB Cloud did not find cluster %s or its node group, and ", group.Cluster), Err: endpoint.ErrNotFound,
+		Remedy: "if the cluster was deleted, pass the endpoint's resource ID, or add " + missingFlags(id.SubscriptionID, id.ResourceGroupName),
+	}
+	if id.SubscriptionID == "" {
+		missing.Found += "Azure was not searched"
+		return d, missing
+	}
+	matches, err := s.privateEndpointsNamed(ctx, id)
+	var found []string
+	for _, azure := range matches {
+		found = append(found, azure.ID.String())
+	}
+	switch {
+	case errors.Is(err, endpoint.ErrPermission):
+		missing.Found += "Azure was not searched because your credential cannot list the subscription's private endpoints"
+		err = missing
+	case err != nil:
+	case len(found) == 0:
+		d.spec.NodeGroup = group
+		d.warnings = []string{fmt.Sprintf("%ssubscription %s has no endpoint named %s; to search another subscription, use --subscription", missing.Found, id.SubscriptionID, id.Name)}
+	case len(found) > 1:
+		err = ambiguous(id.Name, found)
+	default:
+		d.spec, err = n.spec(s.defaults, w, found[0])
+	}
+	return d, err
+}
+
+// checkOtherClusters reports the private endpoints that have the name of id but belong to another
+// cluster. A disconnected one is an error if the cluster is only a default, because the user
+// probably means that endpoint.
+func (n names) checkOtherClusters(ctx context.Context, s *session, id privatelink.PrivateEndpointID) (warnings []string, err error) {
+	matches, err := s.privateEndpointsNamed(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	disconnected := func(c privatelink.Connection) bool { return c.Status == privatelink.ConnectionStatusDisconnected }
+	for _, azure := range matches {
+		other := &endpoint.Error{
+			Op: "find endpoint", Found: fmt.Sprintf("the selected cluster has no endpoint named %s, but Azure has %s, which targets another service", id.Name, azure.ID),
+			Remedy: "to delete it, use --cluster with the ID of its cluster, even if that cluster was deleted", Err: endpoint.ErrNotFound,
+		}
+		if n.cluster == "" && slices.ContainsFunc(azure.Connections, disconnected) {
+			other.Found += " and is disconnected"
+			other.Remedy += ", or run: az network private-endpoint delete --ids " + quoted(azure.ID.String())
+			return nil, other
+		}
+		warnings = append(warnings, other.Found+"; "+other.Remedy)
+	}
+	return warnings, nil
+}
+
+// privateEndpointsNamed returns the private endpoints that have the name of id, in any resource group of its
+// subscription.
+func (s *session) privateEndpointsNamed(ctx context.Context, id privatelink.PrivateEndpointID) ([]privatelink.PrivateEndpoint, error) {
+	all, err := s.privateEndpoints(ctx, id.SubscriptionID, "")
+	return slices.DeleteFunc(all, func(azure privatelink.PrivateEndpoint) bool { return !strings.EqualFold(azure.ID.Name, id.Name) }), err
 }
 
 // endpointsNamed returns the IDs of the endpoints that have the name of id and that spec describes. It
@@ -101,12 +168,9 @@ func (s *session) endpointsNamed(ctx context.Context, spec endpoint.Spec, id pri
 		}
 	}
 	if id.SubscriptionID != "" {
-		all, err := s.privateEndpoints(ctx, id.SubscriptionID, "")
+		all, err := s.privateEndpointsNamed(ctx, id)
 		inAzure = err == nil // a narrow role can delete an endpoint without listing the subscription
 		for _, azure := range all {
-			if !strings.EqualFold(azure.ID.Name, id.Name) {
-				continue
-			}
 			key := strings.ToLower(azure.ID.String())
 			e := withAzure(service.Snapshot(), endpoint.EndpointSnapshot{ID: azure.ID, Connection: registered[key]}, azure)
 			if endpoint.Judge(spec, service.Snapshot(), e).Described {

@@ -1,12 +1,19 @@
 package main
 
 import (
+	"errors"
+	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/icholy/digest"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -148,4 +155,60 @@ func TestDisconnectByNameCanBeRepeated(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestDisconnectByNameAfterTheClusterWasDeleted(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		deleted := names{cluster: f.sim.AddCluster(simulator.Cluster{DisplayName: "old"}).ClusterID}
+		id := f.connect(deleted, "orders")
+		f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""
+		disconnect := func(n names, name string) (view disconnectView, messages string, err error) {
+			found, err := n.findDeletion(t.Context(), f.s, wish{}, name)
+			if err != nil {
+				return view, err.Error(), err
+			}
+			d, err := (&app{}).carryOutDeletion(t.Context(), f.s, found, name, false, true)
+			if err != nil {
+				return view, err.Error(), err
+			}
+			return d.data.(disconnectView), fmt.Sprint(found.warnings), nil
+		}
+		if view, messages, err := disconnect(names{}, "orders"); err != nil || view.Deleted || !strings.Contains(messages, id) {
+			t.Errorf("a working endpoint of another cluster: %+v, %s", view, messages)
+		}
+
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+deleted.cluster, nil)
+		f.check(err)
+		key := f.sim.Account().APIKey
+		resp, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}).RoundTrip(req)
+		f.check(err)
+		f.check(resp.Body.Close())
+		f.sim.Advance(time.Hour)
+
+		if _, messages, err := disconnect(names{}, "orders"); !errors.Is(err, endpoint.ErrNotFound) || !strings.Contains(messages, id) || !strings.Contains(messages, "--cluster") {
+			t.Errorf("with the default cluster: %s", messages)
+		}
+		if view, messages, err := disconnect(names{cluster: f.s.defaults.cluster}, "orders"); err != nil || view.Deleted || !strings.Contains(messages, id) {
+			t.Errorf("with another cluster: %+v, %s", view, messages)
+		}
+		if _, messages, err := disconnect(deleted, connectedName); err == nil {
+			t.Errorf("a working endpoint was not refused: %s", messages)
+		}
+		_, err = f.s.azure.GetPrivateEndpoint(t.Context(), privatelink.PrivateEndpointID{SubscriptionID: f.s.defaults.subscription, ResourceGroupName: worldGroup, Name: connectedName}, nil)
+		f.check(err)
+
+		subscription := f.s.defaults.subscription
+		f.s.defaults.subscription = ""
+		if _, messages, err := disconnect(deleted, "orders"); err == nil || !strings.Contains(messages, "Azure was not searched") || !strings.Contains(messages, "--resource-group") {
+			t.Errorf("without a subscription: %s", messages)
+		}
+		deleted.subscription = subscription
+		for _, want := range []bool{true, false} {
+			if view, messages, err := disconnect(deleted, "orders"); err != nil || view.Deleted != want {
+				t.Errorf("with the deleted cluster: %+v, %s, want deleted: %t", view, messages, want)
+			}
+		}
+	})
 }
