@@ -93,7 +93,9 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 				return nil, err
 			}
 			if interval > 0 {
-				s.progress.say("audit", fmt.Sprintf("reading both clouds (and again after %s to confirm any findings)", interval))
+				if a.output != formatJSON { // programs parse the lines on stderr
+					s.progress.say("audit", fmt.Sprintf("reading both clouds (and again after %s to confirm any findings)", interval))
+				}
 				interval = s.real(interval)
 			}
 			audit, err := s.client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})

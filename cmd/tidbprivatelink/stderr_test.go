@@ -104,3 +104,16 @@ func TestTenantAppliesToTheAzureTools(t *testing.T) {
 		}
 	}
 }
+
+func TestAuditLogsOnlyJSON(t *testing.T) {
+	t.Parallel()
+	r := invoke(t, nil, "", "audit", "--simulator", "-o", "json")
+	if r.code != exitPending || r.log == "" {
+		t.Fatalf("got %+v, want findings and a note on stderr", r)
+	}
+	for line := range strings.Lines(r.log) {
+		if !json.Valid([]byte(line)) {
+			t.Errorf("%q is not JSON", line)
+		}
+	}
+}
