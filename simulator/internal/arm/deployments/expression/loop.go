@@ -1,6 +1,9 @@
 package expression
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // Loop is an iteration that expressions are within.
 type Loop struct {
@@ -35,6 +38,10 @@ func (e *Evaluator) Count(v any) (int64, error) {
 		return 0, err
 	}
 	count, ok := v.(int64)
+	if text, isText := v.(string); isText && !e.Legacy {
+		count, err = strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+		ok = err == nil
+	}
 	switch {
 	case !ok:
 		return 0, Errorf("The template copy definition has an invalid count of type '%s'. The count must be an integer.", TypeName(v))

@@ -10,7 +10,8 @@ import (
 
 var defaultPorts = map[string]string{"http": ":80", "https": ":443"}
 
-// resolveURI resolves a relative URI against an absolute URI, as in RFC 3986.
+// resolveURI resolves a relative URI against an absolute URI, as in RFC 3986. Unlike the RFC, it
+// appends to a base that ends with a slash (documented) even if the relative URI starts with one.
 func resolveURI(_ *Evaluator, args []any) (any, error) {
 	s, err := stringsOf(args)
 	if err != nil {
@@ -20,7 +21,11 @@ func resolveURI(_ *Evaluator, args []any) (any, error) {
 	if err != nil || !base.IsAbs() {
 		return nil, expects("an absolute URI as its first argument, not '" + shorten(s[0]) + "'")
 	}
-	resolved, err := base.Parse(escapeURI(s[1]))
+	relative := escapeURI(s[1])
+	if strings.HasSuffix(base.Path, "/") && strings.HasPrefix(relative, "/") && !strings.HasPrefix(relative, "//") {
+		relative = "." + relative
+	}
+	resolved, err := base.Parse(relative)
 	if err != nil {
 		return nil, expects("a URI as its second argument, not '" + shorten(s[1]) + "'")
 	}
