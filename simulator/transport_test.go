@@ -113,7 +113,7 @@ func TestTokens(t *testing.T) {
 		"granted":        {account.TenantID, func(url.Values) {}, 200, `"token_type":"Bearer"`},
 		"unknown tenant": {"other", func(url.Values) {}, 400, "AADSTS90002"},
 		"unknown client": {account.TenantID, func(v url.Values) { v.Set("client_id", "x") }, 400, "AADSTS700016"},
-		"wrong secret":   {account.TenantID, func(v url.Values) { v.Set("client_secret", "x") }, 401, "AADSTS7000215"},
+		"wrong secret":   {account.TenantID, func(v url.Values) { v.Set("client_secret", "x") }, 401, "AADSTS7000215: The client secret is invalid"},
 		"other grant":    {account.TenantID, func(v url.Values) { v.Set("grant_type", "password") }, 400, "AADSTS70003"},
 		"no scope":       {account.TenantID, func(v url.Values) { v.Del("scope") }, 400, "AADSTS70011"},
 	} {

@@ -10,7 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// A test goes on from a world that was saved. Connect finds the endpoint ACTIVE in it.
+// A test can start from a saved simulator state. Connect finds that the endpoint is already ACTIVE.
 func ExampleOptions_world() {
 	settings := simulator.Options{Clock: simulator.Speed(2000), Record: true}
 	first, err := endpointtest.New(&endpointtest.Options{Simulator: settings})

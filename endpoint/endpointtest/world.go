@@ -53,7 +53,7 @@ func apply(sim *simulator.Simulator, command string, arguments, result any) erro
 }
 
 // subnet returns the resource ID of the subnet that Options.VirtualNetwork names. It adds
-// the network, by default in the cluster's region, unless the world has it.
+// the network, by default in the cluster's region, unless it already exists.
 func (o Options) subnet(sim *simulator.Simulator, regionID string) (string, error) {
 	network := o.VirtualNetwork
 	if location, onAzure := strings.CutPrefix(regionID, "azure-"); onAzure && network.Location == "" {

@@ -33,7 +33,7 @@ func TestHistoryExplainsTheVerdict(t *testing.T) {
 	w.must(err)
 	b := open(t, w.page(""))
 	for name, want := range map[string][]string{
-		"rejected": {"Go code rejected it"},
+		"rejected": {"A scenario or test rejected it"},
 		"fixture":  {"Azure marked the connection as rejected"},
 		"gone":     {"Azure deleted it", "tidbprivatelink deleted it in Azure"},
 		"mistaken": {"TiDB Cloud activated it with the wrong IP address, 10.0.0.99"},

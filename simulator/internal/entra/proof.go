@@ -25,7 +25,7 @@ func (p *Application) proven(form url.Values) (refusal *kernel.Reply) {
 	switch {
 	case secret != "":
 		if subtle.ConstantTimeCompare([]byte(secret), []byte(p.secret)) != 1 {
-			return refuse(7000215, "The client secret is not that of the application.")
+			return refuse(7000215, "The client secret is invalid for this application.")
 		}
 		return nil
 	case assertion == "":
@@ -36,7 +36,7 @@ func (p *Application) proven(form url.Values) (refusal *kernel.Reply) {
 	claims, ok := claimsOf(assertion)
 	switch {
 	case !ok:
-		return refuse(50027, "The client_assertion is no JWT with a subject.")
+		return refuse(50027, "The client_assertion must be a JWT with a subject.")
 	case strings.EqualFold(claims.Issuer, p.ClientID):
 		return refuse(700027, "The client_assertion is signed with a certificate. The simulator does not support certificates. Sign in with the client secret or a federated token.")
 	}

@@ -15,7 +15,7 @@ import { commandDeed } from './commands.js';
  */
 
 /** callers maps the journal's caller names to display names. @type {Record<string, string>} */
-const callers = { page: 'Web UI', 'back door': 'Go code', client: 'A client', '': 'Unknown client' };
+const callers = { page: 'Web UI', 'back door': 'A scenario or test', client: 'A client', '': 'Unknown client' };
 /** @param {string | undefined} caller */
 export const callerName = (caller = '') => callers[caller] ?? caller;
 
