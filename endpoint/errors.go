@@ -139,7 +139,7 @@ func wrap(op, resource string, err error) error {
 	}
 	found := inner.Found
 	switch {
-	case inner.Resource == resource, inner.Resource == `""` && strings.HasPrefix(inner.Op, op):
+	case inner.Resource == resource, inner.Resource == `""` && strings.TrimSuffix(inner.Op, " ID") == op:
 	case inner.Resource == `""`, inner.Origin == OriginTiDBCloud && impliesPath(op+" "+resource, inner.Resource):
 		found = phrase(inner) + ": " + found
 	default:

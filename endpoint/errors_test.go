@@ -168,7 +168,7 @@ func TestVerifyOfANewEndpointByAlias(t *testing.T) {
 		report, err := w.service(t).Verify(t.Context(), w.spec.EndpointID.String(), created.PrivateIPAddress, nil)
 		check(t, err)
 		for _, c := range report.Checks {
-			if c.Name == endpoint.CheckNameTarget && (!strings.Contains(c.Found, "has not seen the endpoint yet") || !strings.Contains(c.Remedy, "again in a minute")) {
+			if c.Name == endpoint.CheckNameTarget && (!strings.Contains(c.Found, "has not discovered the endpoint yet") || !strings.Contains(c.Remedy, "again in a minute")) {
 				t.Errorf("%+v", c)
 			}
 		}

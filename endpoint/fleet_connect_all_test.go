@@ -77,10 +77,10 @@ func TestConnectAllBadSpecsDoNotStopTheOthers(t *testing.T) {
 			text string
 		}{
 			1: {endpoint.ErrInvalidArgument, "subnet"},
-			2: {endpoint.ErrInvalidArgument, "spec 3 has the same"},
-			3: {endpoint.ErrInvalidArgument, "spec 2 has the same"},
-			4: {endpoint.ErrInvalidArgument, "spec 5 has the same"},
-			5: {endpoint.ErrInvalidArgument, "spec 4 has the same"},
+			2: {endpoint.ErrInvalidArgument, "(index 3) has the same"},
+			3: {endpoint.ErrInvalidArgument, "(index 2) has the same"},
+			4: {endpoint.ErrInvalidArgument, "(index 5) has the same"},
+			5: {endpoint.ErrInvalidArgument, "(index 4) has the same"},
 			6: {endpoint.ErrNotFound, "clusters/1"},
 			7: {endpoint.ErrInvalidArgument, "outside the subnet"},
 			8: {endpoint.ErrMismatch, "specify a subnet in japaneast"},

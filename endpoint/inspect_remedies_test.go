@@ -109,9 +109,9 @@ func brokenSituations() map[string]broken {
 		"cluster deleted": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteCluster(t, true) },
 			one(endpoint.CheckNameCluster, "there is no cluster", "if the cluster was deleted, delete what is left of the endpoint with Client.Disconnect", disconnect), true},
 		"cluster deleted, nothing there": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.deleteCluster(t, true) },
-			one(endpoint.CheckNameCluster, "there is no cluster", "nothing is left to do", nil), true},
+			one(endpoint.CheckNameCluster, "there is no cluster", "no action is needed", nil), true},
 		"wrong cluster": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.spec.NodeGroup.Cluster = "1" },
-			one(endpoint.CheckNameCluster, "there is no cluster 1", "specify with Spec.NodeGroup a cluster in the API key's organization", func(t *testing.T, w *repaired) { w.spec.NodeGroup.Cluster = w.cluster.ClusterID }), false},
+			one(endpoint.CheckNameCluster, "there is no cluster 1", "specify a cluster in the API key's organization with Spec.NodeGroup", func(t *testing.T, w *repaired) { w.spec.NodeGroup.Cluster = w.cluster.ClusterID }), false},
 		"cluster paused": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
 			w.connect(t)
 			w.state, w.machine.dialErr, w.machine.lookupErr = "PAUSED", unreachable, unreachable

@@ -19,7 +19,8 @@ import (
 // these first, even if the spec now has another name, subnet or node group, or is invalid. It skips an
 // endpoint that somebody else has replaced. It then deletes the spec's endpoint, unless that was one
 // of them. An error that matches [ErrMismatch] means that the spec does not describe the endpoint,
-// which was left alone.
+// which was left alone. Warnings about skipped endpoints are in that error, or else in the Message of
+// the final result.
 //
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the spec's name changes before the next call, that endpoint is not deleted.
@@ -115,6 +116,17 @@ func (s *removalState) warn(text string) {
 	s.Warning = strings.TrimPrefix(s.Warning+"; "+text, "; ")
 }
 
+// withWarning adds the warnings to the error that ends a removal.
+func (s removalState) withWarning(err error) error {
+	var typed *Error
+	if s.Warning == "" || !errors.As(err, &typed) {
+		return err
+	}
+	extended := *typed
+	extended.Found += "; in addition, " + s.Warning
+	return &extended
+}
+
 // removed reports whether nothing is left to delete.
 func (s removalState) removed(spec Spec) bool {
 	return len(s.Owned) == 0 && (slices.Contains(s.Removed, spec.key()) || s.HadOwned && spec.validateNames() != nil)
@@ -149,11 +161,17 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		if owned == nil || !owned.Cleanup {
 			state.Removed = append(slices.Clip(state.Removed), target.key())
 		}
-	case owned == nil || !errors.Is(err, ErrMismatch) || !run.foundAnother():
+	case !errors.Is(err, ErrMismatch):
 		return state, true, err
-	case state.handleSuccessor(run, owned):
-		state.Removing = ""
-		return state, false, nil
+	case owned != nil && run.foundAnother():
+		if state.handleSuccessor(run, owned) {
+			state.Removing = ""
+			return state, false, nil
+		}
+	case owned != nil && (len(state.Owned) > 1 || target.key() != spec.key()):
+		state.warn(problem(err)) // a mismatch is final, so the other endpoints must be deleted first
+	default:
+		return state, true, state.withWarning(err)
 	}
 	if owned != nil {
 		state.Owned, state.HadOwned = state.Owned[1:], true

@@ -208,7 +208,7 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		if r.Doubt.confirmed(r.client.confirmAfter(), time.Now()) {
 			m.Doubt = r.Doubt.settled()
 		}
-		if r.Refused.confirmed(r.refusedFor(), time.Now()) {
+		if r.Refused.err != nil && r.Refused.confirmed(r.refusedFor(), time.Now()) {
 			m.Refused = r.Refused.settled()
 		}
 	}

@@ -48,9 +48,9 @@ func TestVerify(t *testing.T) {
 			if err := w.create(t).Accept(t.Context(), nil); err != nil {
 				t.Fatal(err)
 			}
-		}, want{endpoint.CheckNameTiDBCloud: skipped}, "Pending here already"},
+		}, want{endpoint.CheckNameTiDBCloud: skipped}, "Pending in this node group already"},
 		"active": {func(t *testing.T, w *world, in *typed) { w.connect(t) },
-			want{endpoint.CheckNameTiDBCloud: skipped}, "Active here already"},
+			want{endpoint.CheckNameTiDBCloud: skipped}, "Active in this node group already"},
 		"malformed ID": {func(t *testing.T, w *world, in *typed) { in.resourceID = "tidb" },
 			want{endpoint.CheckNameResourceID: failed, endpoint.CheckNameProvisioned: skipped, endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped,
 				endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameElsewhere: skipped, endpoint.CheckNameTiDBCloud: skipped}, "not a valid Azure resource ID"},

@@ -605,7 +605,7 @@ func TestRecordIsBounded(t *testing.T) {
 		if errors.Is(err, simulator.ErrNotRecorded) != test.full || (err != nil) != test.full {
 			t.Errorf("limit %d: %v, full %v", test.limit, err, test.full)
 		}
-		if said := strings.Count(sim.Journal().String(), "recorded -> forgotten"); (said == 1) != test.full {
+		if said := strings.Count(sim.Journal().String(), "recorded -> discarded"); (said == 1) != test.full {
 			t.Errorf("limit %d: the journal says %d times that it forgot:\n%s", test.limit, said, sim.Journal())
 		}
 		if test.full {

@@ -168,7 +168,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.StringVar(&address, "backend", "", "forward connections through endpoints to the database server at this `address`, such as 127.0.0.1:3306")
 	flags.IntVar(&c.journalLimit, "journal-limit", 10_000, "maximum number of journal `entries` to keep; a negative value disables the journal, and 0 selects the default")
 	flags.IntVar(&c.journalBytes, "journal-bytes", 16<<20, "maximum size of the journal in `bytes`; a negative value means no limit, and 0 selects the default")
-	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum `bytes` of requests to record for saving the state; saving fails above this limit; a negative value means no limit, and 0 selects the default")
+	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum size in `bytes` of the request log from which the state is saved; saving fails above this limit; a negative value means no limit, and 0 selects the default")
 	flags.IntVar(&c.bodyBytes, "body-bytes", 64<<20, "maximum total `bytes` of large request bodies to receive at the same time; a negative value means no limit, and 0 selects the default")
 	flags.StringVar(&names, "name", "", "comma-separated host `names` or IP addresses for the server certificate; the first is used in the exported URLs")
 	flags.StringVar(&c.ca, "ca", "", "write the server's CA certificate to this `file` and keep it after exit; SSL_CERT_FILE points to it")

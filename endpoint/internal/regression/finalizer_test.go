@@ -1,0 +1,162 @@
+package regression
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// An object moves to another cluster under a new name. That cluster is deleted, and somebody reuses the
+// new name for a third cluster. The finalizer still deletes the object's first endpoint, or names it.
+func TestFinalizerContinuesAfterAMismatchAtADeletedCluster(t *testing.T) {
+	t.Parallel()
+	for _, deleted := range []bool{false, true} {
+		bubble(t, fmt.Sprint("cluster deleted ", deleted), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			moved, _ := w.another(simulator.Cluster{})
+			theirs, _ := w.another(simulator.Cluster{})
+			moved.EndpointID.Name, theirs.EndpointID.Name = "moved", "moved"
+			state := w.reconciled(moved, w.reconciled(w.Spec, ""))
+			if deleted {
+				_, err := w.TiDB.BeginDeleteCluster(t.Context(), moved.NodeGroup.Cluster, nil)
+				check(t, err)
+				time.Sleep(time.Hour)
+			}
+			w.deleteInAzure(moved.EndpointID)
+			neighbor := w.connect(theirs)
+
+			result, err := w.finalized(moved, state)
+			if !errors.Is(err, endpoint.ErrMismatch) { // the guide removes the finalizer after ErrMismatch
+				check(t, err)
+			}
+			if !w.works(neighbor) {
+				t.Error("the neighbor's endpoint no longer works")
+			}
+			told := fmt.Sprint(err, " ", result.Message)
+			for _, pe := range w.Simulator.Snapshot().PrivateEndpoints {
+				if strings.EqualFold(pe.ID, w.Spec.EndpointID.String()) && !strings.Contains(told, pe.ID) {
+					t.Errorf("%s remains and is %s, but the last result says only: %s", w.Spec.EndpointID.Name, pe.ConnectionStatus, told)
+				}
+			}
+		})
+	}
+}
+
+// recreatedAfterARename returns a renamed spec and its state. The endpoint with the former name has
+// since been re-created in Azure, so the finalizer leaves it and its registration with a warning.
+func (w testbed) recreatedAfterARename() (renamed endpoint.Spec, state string) {
+	state, renamed = w.reconciled(w.Spec, ""), w.Spec
+	renamed.EndpointID.Name = "renamed"
+	service, err := privatelink.ParsePrivateLinkServiceID(w.Simulator.Snapshot().PrivateEndpoints[0].Target)
+	check(w.t, err)
+	w.deleteInAzure(w.Spec.EndpointID)
+	w.createInAzure(w.Spec, service)
+	return renamed, state
+}
+
+// The finalizer skips a former endpoint with a warning, and the spec's name belongs to a neighbor. The
+// last result still contains the warning.
+func TestFinalizerKeepsItsWarningAfterAMismatch(t *testing.T) {
+	t.Parallel()
+	for _, taken := range []bool{false, true} {
+		bubble(t, fmt.Sprint("name taken ", taken), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			renamed, state := w.recreatedAfterARename()
+			if taken {
+				theirs := renamed
+				theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+				w.connect(theirs)
+			}
+			result, err := w.finalized(renamed, state)
+			if !errors.Is(err, endpoint.ErrMismatch) {
+				check(t, err)
+			}
+			if told := fmt.Sprint(err, " ", result.Message); !strings.Contains(told, w.Spec.EndpointID.String()) {
+				t.Errorf("%s was skipped and %s remain, but the last result says only: %s", w.Spec.EndpointID.Name, w.remains(), told)
+			}
+		})
+	}
+}
+
+// A removal skips a former endpoint with a warning, and is canceled before it ends. Some result of
+// that removal, or of the next one, contains the warning.
+func TestWarningSurvivesACanceledFinalizer(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		renamed, state := w.recreatedAfterARename()
+		for range 100 {
+			result, err := w.process().ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
+			check(t, err)
+			if strings.Contains(result.Message, "re-created") {
+				return
+			}
+			if state = result.State; result.Endpoint.ID.Equal(renamed.EndpointID) {
+				break // the removal has reached the spec's own endpoint
+			}
+			time.Sleep(result.After)
+		}
+		result, err := w.finalized(renamed, w.reconciled(renamed, state))
+		if left := w.remains(); left != "" && err == nil && result.Message == "" {
+			t.Errorf("the finalizer succeeds without a warning, and leaves %s", left)
+		}
+	})
+}
+
+// A member's endpoint is deleted in Azure only, and its spec moves to another cluster. The fleet leaves
+// no registration at the first cluster, whenever the member is removed.
+func TestRemovalDuringAMoveLeavesNothing(t *testing.T) {
+	t.Parallel()
+	for n := range 24 {
+		bubble(t, fmt.Sprint("after step ", n), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			finish(t, w.Client, fleet)
+			w.deleteInAzure(w.Spec.EndpointID)
+			moved, _ := w.another(simulator.Cluster{})
+			check(t, fleet.Set(moved))
+			for range n {
+				step, err := w.Client.StepFleet(t.Context(), fleet, nil)
+				check(t, err)
+				time.Sleep(time.Until(step.Next))
+				reload(t, fleet)
+			}
+			fleet.Remove(moved.EndpointID)
+			finishSaved(t, w.Client, fleet)
+			if left := w.remains(); left != "" || fleet.Len() > 0 {
+				t.Error(left, fleet.Members())
+			}
+		})
+	}
+}
+
+// An object is renamed and deleted at any point of its first connection. The finalizer leaves nothing.
+func TestFinalizerAfterAnEarlyRenameLeavesNothing(t *testing.T) {
+	t.Parallel()
+	for n := 1; n < 10; n++ {
+		bubble(t, fmt.Sprint("after call ", n), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
+			time.Sleep(time.Hour)
+			state, renamed := "", w.Spec
+			renamed.EndpointID.Name = "renamed"
+			for range n {
+				result, err := w.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+				check(t, err)
+				state = result.State
+				time.Sleep(result.After)
+			}
+			result, err := w.finalized(renamed, state)
+			if left := w.remains(); left != "" && err == nil && result.Message == "" {
+				t.Error(left)
+			}
+		})
+	}
+}
