@@ -196,7 +196,11 @@ func (m *member) updateClaim() {
 		m.TakenBack = nil
 	}
 	m.narrowClaim(now)
-	if m.created || now.verdict(m.spec).described() && !m.moved(now.service) {
+	if m.created && !now.endpoint.Connection.Status.registered() {
+		m.Paired = pairing{} // it belongs to the predecessor
+	}
+	confirmed := m.Owned.Group == "" || now.endpoint.shows(m.spec)
+	if m.created || confirmed && now.verdict(m.spec).described() && !m.moved(now.service) {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
 		m.Owned = claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
 	}

@@ -36,11 +36,11 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	spec = complete(spec)[0]
 	last := c.loadState(options)
 	state := last
-	if slices.Contains(state.Removed, spec.key()) && len(state.Owned) == 0 {
+	if slices.Contains(state.Removed, spec.key()) {
 		// A call of Reconcile whose result was lost may have created the endpoint again.
 		_, err := c.azure.GetPrivateEndpoint(pipeline.Once(ctx), spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
 		if !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
-			state.Removed, state.HadOwned = nil, false
+			state.Removed = slices.DeleteFunc(slices.Clone(state.Removed), func(key string) bool { return key == spec.key() })
 		}
 	}
 	for done := false; !done && !state.removed(spec); {
@@ -58,6 +58,9 @@ type removalState struct {
 	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
 	Removed []string `json:",omitempty"`
 	Warning string   `json:",omitempty"`
+	// Moved is the spec's key if its endpoint was deleted at another node group. Only a registration
+	// can be left at the spec's node group, so a failure there is a warning.
+	Moved string `json:",omitempty"`
 	// HadOwned means that a removal has emptied Owned, so an invalid spec is no reason to fail.
 	HadOwned bool `json:",omitempty"`
 }
@@ -67,6 +70,7 @@ type ownedEndpoint struct {
 	Spec         Spec   // only what identifies the endpoint, with the ID of the node group
 	Interface    string `json:",omitempty"` // the name of its network interface
 	Registration string `json:",omitempty"`
+	Default      bool   `json:",omitempty"` // the spec asked for the default node group
 	// Cleanup means that another endpoint has taken the name, so only the registration is left.
 	Cleanup bool `json:",omitempty"`
 }
@@ -85,7 +89,7 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 			NodeGroup: now.service.NodeGroup, EndpointID: r.spec.EndpointID, SubnetID: r.spec.SubnetID,
 			PrivateIPAddress: r.spec.PrivateIPAddress, CustomNetworkInterfaceName: r.spec.CustomNetworkInterfaceName,
 		},
-		Interface: lastSegment(now.endpoint.NetworkInterfaceID),
+		Interface: lastSegment(now.endpoint.NetworkInterfaceID), Default: r.spec.NodeGroup.ID == "",
 	}
 	if now.endpoint.Connection.Status.registered() {
 		mine.Registration = now.endpoint.Connection.ID
@@ -93,6 +97,9 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 	list := []ownedEndpoint{mine}
 	for _, other := range owned {
 		if other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup {
+			if !r.created && !now.endpoint.shows(r.spec) {
+				return owned
+			}
 			list[0].Registration = cmp.Or(mine.Registration, other.Registration)
 		} else if len(list) < maxOwned {
 			list = append(list, other)
@@ -109,6 +116,11 @@ func (o ownedEndpoint) target(current Spec) Spec {
 		spec.CustomNetworkInterfaceName = cmp.Or(spec.CustomNetworkInterfaceName, o.Interface)
 	}
 	return spec
+}
+
+// atGroupOf reports whether the endpoint is known to be at the node group of a spec.
+func (o ownedEndpoint) atGroupOf(spec Spec) bool {
+	return spec.sameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
 }
 
 // warn adds a warning to the final result.
@@ -158,9 +170,16 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		if run.hidden {
 			state.warn("Azure denies access to " + run.resource() + ", which was treated as deleted; if its resource group still exists, delete the private endpoint there")
 		}
-		if owned == nil || !owned.Cleanup {
+		switch {
+		case owned != nil && owned.Cleanup:
+		case owned != nil && target.key() == spec.key() && !owned.atGroupOf(spec):
+			state.Moved = spec.key()
+		default:
 			state.Removed = append(slices.Clip(state.Removed), target.key())
 		}
+	case owned == nil && state.Moved == spec.key() && err != nil && ctx.Err() == nil && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication):
+		state.warn("a registration may remain in " + spec.NodeGroup.String() + ": " + problem(err))
+		state.Removed, state.Result.After = append(slices.Clip(state.Removed), spec.key()), 0
 	case !errors.Is(err, ErrMismatch):
 		return state, true, err
 	case owned != nil && run.foundAnother():
@@ -187,7 +206,9 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool) {
 	now := r.situation()
 	v, registration := now.verdict(owned.Spec), now.endpoint.Connection
-	mine := registration.Status.registered() && registration.ID == owned.Registration
+	// If the result of the acceptance was lost, a registration that the successor does not use may be ours.
+	unrecorded := owned.Registration == "" && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
+	mine := registration.Status.registered() && (registration.ID == owned.Registration || unrecorded)
 	switch {
 	case v.described() && mine && r.endpoint.succeedsRegistered():
 		owned.Interface = lastSegment(now.endpoint.NetworkInterfaceID) // Reconcile re-created it, and that result was lost

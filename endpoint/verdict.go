@@ -200,10 +200,7 @@ func (s EndpointSnapshot) regionDiffers(service ServiceSnapshot) bool {
 // does not show are ignored.
 func (s EndpointSnapshot) fromSpec(spec Spec) (differences []difference) {
 	const remedy = "correct the spec, or specify another private endpoint"
-	nic, address := lastSegment(s.NetworkInterfaceID), s.PrivateIPAddress
-	if address == "" && s.ConnectionStatus == privatelink.ConnectionStatusApproved {
-		address = s.Connection.PrivateIPAddress // not every role may read the network interface
-	}
+	nic, address := lastSegment(s.NetworkInterfaceID), s.knownAddress()
 	if spec.SubnetID != (privatelink.SubnetID{}) && s.SubnetID != (privatelink.SubnetID{}) && !s.SubnetID.Equal(spec.SubnetID) {
 		differences = append(differences, difference{"subnet", s.SubnetID.String(), spec.SubnetID.String(), remedy})
 	}
@@ -214,6 +211,20 @@ func (s EndpointSnapshot) fromSpec(spec Spec) (differences []difference) {
 		differences = append(differences, difference{"network interface", nic, spec.CustomNetworkInterfaceName, remedy})
 	}
 	return differences
+}
+
+// knownAddress returns the endpoint's IP address, or "" if neither cloud shows it.
+func (s EndpointSnapshot) knownAddress() string {
+	if s.PrivateIPAddress == "" && s.ConnectionStatus == privatelink.ConnectionStatusApproved {
+		return s.Connection.PrivateIPAddress // not every role may read the network interface
+	}
+	return s.PrivateIPAddress
+}
+
+// shows reports whether the IP address and the network interface are known, as far as the spec sets
+// them. Only then may the spec replace an earlier spec as the description of the endpoint.
+func (s EndpointSnapshot) shows(spec Spec) bool {
+	return (spec.PrivateIPAddress == "" || s.knownAddress() != "") && (spec.CustomNetworkInterfaceName == "" || s.NetworkInterfaceID != "")
 }
 
 // describe joins all differences, and each distinct remedy.
