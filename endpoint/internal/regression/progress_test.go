@@ -130,3 +130,32 @@ func TestReconcileBeginsABusyCreationAgain(t *testing.T) {
 		}
 	})
 }
+
+// Each member of a paused cluster needs most of the five requests that the reserve leaves.
+func TestMembersDoNotStarveEachOtherOfRequests(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		specs, _ := several(w.Spec, 3)
+		for i := range specs {
+			other, ids := w.another(simulator.Cluster{})
+			specs[i].NodeGroup = other.NodeGroup
+			_, err := w.TiDB.BeginPauseCluster(t.Context(), ids.ClusterID, nil)
+			check(t, err)
+		}
+		time.Sleep(time.Hour)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			time.Sleep(300 * time.Millisecond)
+			return w.Simulator.Do(r)
+		})
+		fleet := fleetOf(t, specs...)
+		for end := time.Now().Add(2 * time.Hour); time.Now().Before(end); {
+			step, err := client.StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{Reserve: 95})
+			if check(t, err); step.Failed == len(specs) {
+				return
+			}
+			time.Sleep(max(time.Until(step.Next), time.Second))
+		}
+		t.Errorf("the members have no result after two hours: %+v", fleet.Members())
+	})
+}
