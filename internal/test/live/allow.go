@@ -42,6 +42,12 @@ var allowedMembers = membersOf(map[form][]string{
 // allowedNumbers are the members whose numbers are kept however large they are.
 var allowedNumbers = map[string]bool{"code": true}
 
+// errorDetails are the fields in which TiDB Cloud's errors carry their type and code.
+var errorDetails = map[string]*regexp.Regexp{
+	"@type":       regexp.MustCompile(`^type\.(tidbapi|googleapis)\.com/[a-z]+\.rpc\.[A-Za-z]{1,40}$`),
+	"servingData": regexp.MustCompile(`^(bizErrorCode: ?)?[0-9]{8}$`),
+}
+
 func membersOf(forms map[form][]string) map[string]form {
 	out := map[string]form{}
 	for f, names := range forms {

@@ -61,6 +61,9 @@ func (s *scrubber) foreign(element any) bool {
 
 // text scrubs the text that a member has.
 func (s *scrubber) text(member, text string) string {
+	if shape, ok := errorDetails[member]; ok && shape.MatchString(text) {
+		return text
+	}
 	if known, ok := s.token(text); ok {
 		return known
 	}

@@ -173,7 +173,7 @@ func normal(path, value string) string {
 	value = accountZone.ReplaceAllString(value, ".z<number>.$1")
 	value = operationID.ReplaceAllString(value, "$1/<id>")
 	switch {
-	case strings.HasSuffix(path, ".correlationId"):
+	case strings.HasSuffix(path, ".correlationId"), strings.HasSuffix(path, ".details[0].requestId"):
 		return "<guid>"
 	case generatedNumber.MatchString(path):
 		return "<number>"
