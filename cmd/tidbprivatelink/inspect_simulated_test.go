@@ -95,8 +95,8 @@ func connected(t *testing.T, listener net.Listener) bool {
 func serveAs(t *testing.T, address *net.TCPAddr, real bool) (*simulator.Simulator, []string) {
 	t.Helper()
 	m, _, _ := machineFor(nil, "")
-	m.clock = simulator.Manual()
-	sim := simulator.New(&simulator.Options{Clock: m.clock, Seed: worldSeed})
+	m.clock = simulator.Clock{} // the pauses of a manual clock would advance it by milliseconds
+	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Seed: worldSeed})
 	if err := (&app{machine: m}).populate(context.Background(), sim); err != nil {
 		t.Fatal(err)
 	}

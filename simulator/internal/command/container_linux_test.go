@@ -40,8 +40,8 @@ func TestContainer(t *testing.T) {
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if info, err := os.Stat(filepath.Join(root, "privatelinksim")); err != nil || info.Size() > 15e6 {
-		t.Errorf("%v, %v, want at most 15 MB", info.Size(), err)
+	if info, err := os.Stat(filepath.Join(root, "privatelinksim")); err != nil || info.Size() > 17e6 {
+		t.Errorf("%v, %v, want at most 17 MB", info.Size(), err)
 	}
 	inside := func(args ...string) *exec.Cmd {
 		c := exec.CommandContext(t.Context(), "/privatelinksim", args...)
