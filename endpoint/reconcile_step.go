@@ -18,7 +18,7 @@ const acceptancePause = time.Minute
 // reconcile continues a run from the last state by one step, and returns the new state. If
 // stateless is set, the caller does not keep the state, so transient failures cannot be counted.
 func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool) (reconcileState, error) {
-	if !pipeline.IsOnce(ctx) { // otherwise the caller has a budget of its own
+	if !pipeline.IsOnce(ctx) { // otherwise the caller has already set a budget
 		ctx = tidbcloud.WithBudget(ctx, new(tidbcloud.Budget))
 	}
 	r.resumable, r.member, r.memory, r.history = true, true, last.Memory, last.History

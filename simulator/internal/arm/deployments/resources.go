@@ -210,7 +210,7 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 	t.scope.publish(sent.body, r.Name, "name")
 	t.scope.publish(sent.body, r.Location, "location")
 	relative := parent != nil && (t.scope.legacy || !r.hasFullType())
-	if relative { // types and names go on where the parent's end (documented)
+	if relative { // a child's type and name are relative to its parent's (documented)
 		r.Type, r.Name = parent.Type+"/"+r.Type, parent.Name+"/"+r.Name
 	}
 	if r.home = t.scope.homeOf(first); relative {
