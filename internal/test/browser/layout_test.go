@@ -35,33 +35,54 @@ func TestLayout(t *testing.T) {
 	b.quiet()
 }
 
+// recordShifts collects the elements that move, in window.moved. Columns may change their width, and
+// the explanation of a status may follow the status word sideways.
+const recordShifts = `window.moved = [];
+	new PerformanceObserver(list => list.getEntries().flatMap(entry => entry.sources).forEach(source => {
+		const vertical = source.previousRect.y !== source.currentRect.y;
+		const element = source.node?.closest ? source.node : source.node?.parentElement;
+		if (!element || element.closest('.panel')) return;
+		if (vertical || element === source.node && !element.matches('td, .state > span')) window.moved.push(element.outerHTML.slice(0, 120));
+	})).observe({type: 'layout-shift'}); 0`
+
 // TestNothingJumps checks that updates cause no layout shift while the pointer is in a list.
 func TestNothingJumps(t *testing.T) {
 	t.Parallel()
 	w, _ := rich(t)
 	b := open(t, w.page(""))
-	for _, fragment := range []string{"#/endpoints", "#/timeline"} {
+	point := func(fragment string) {
 		b.load(w.page(fragment))
 		b.until(`document.querySelector('.rows .name a')`)
 		b.run(input.DispatchMouseEvent(input.MouseMoved, 300, 200))
 		b.until(`document.querySelector('.rows').matches(':hover')`)
-		b.eval(`window.moved = []; new PerformanceObserver(l => l.getEntries().forEach(e => e.sources.filter(s => s.previousRect.y !== s.currentRect.y || s.node?.nodeType === 1 && !s.node.matches('td')).forEach(s => { const n = s.node?.closest ? s.node : s.node?.parentElement; if (n && !n.closest('.panel')) window.moved.push(n.outerHTML.slice(0, 120)); }))).observe({type: 'layout-shift'}); 0`, nil)
-		var entries int
-		b.eval(`Number(document.querySelectorAll('.rows tbody tr').length)`, &entries)
-		w.settle()
-		w.post("commands/RejectConnection", `{"endpointId":"`+w.endpointID("discovered")+`"}`)
-		w.post("commands/DisconnectConnection", `{"endpointId":"`+w.endpointID("discovered")+`"}`)
-		if fragment == "#/timeline" {
-			b.click("2 new")
-			b.until(`document.querySelectorAll('.rows tbody tr').length > ` + quotedNumber(float64(entries)))
-			continue
-		}
-		b.until(`document.querySelector('.rows').innerText.includes('Disconnected')`)
-		var moved []string
-		if b.eval(`new Promise(done => setTimeout(() => done(window.moved), 300))`, &moved); len(moved) > 0 {
-			t.Errorf("%s: these moved: %q", fragment, moved)
-		}
 	}
+	// Every status must be painted, or the result would depend on which updates the browser combines.
+	painted := func(name, status string) {
+		b.until(`[...document.querySelectorAll('.rows tr')].find(row => row.querySelector('.name')?.innerText === ` + quoted(name) + `).querySelector('.state b').innerText === ` + quoted(status))
+		b.eval(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))`, nil)
+	}
+	discovered := `{"endpointId":"` + w.endpointID("discovered") + `"}`
+
+	point("#/endpoints")
+	b.eval(recordShifts, nil)
+	w.settle()
+	painted("updating", "Discovered")
+	w.post("commands/RejectConnection", discovered)
+	painted("discovered", "Rejected")
+	w.post("commands/DisconnectConnection", discovered)
+	painted("discovered", "Disconnected")
+	var moved []string
+	if b.eval(`window.moved`, &moved); len(moved) > 0 {
+		t.Errorf("these moved: %q", moved)
+	}
+
+	point("#/timeline")
+	var entries int
+	b.eval(`document.querySelectorAll('.rows tbody tr').length`, &entries)
+	w.post("commands/RejectConnection", discovered)
+	w.post("commands/DisconnectConnection", discovered)
+	b.click("2 new")
+	b.until(`document.querySelectorAll('.rows tbody tr').length > ` + quotedNumber(float64(entries)))
 	b.quiet()
 }
 
