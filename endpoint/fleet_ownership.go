@@ -173,13 +173,25 @@ func (m *member) resumesRemoval(now situation) bool {
 	}
 	v := now.verdict(m.spec)
 	switch {
-	case t.Begun && (v.defect == defectMissing || v.defect == defectDeleting || v.defect == defectDead && !now.endpoint.Connection.Status.registered()):
+	case t.Begun && now.halfRemoved():
 		return true
 	case t.Superseded && v.exists || v.described() || !now.service.identified():
 		return false
 	}
 	otherGroup := t.Spec.NodeGroup != m.spec.NodeGroup && cmp.Or(t.Spec.NodeGroup.ID, m.Owned.Group, m.service.defaultID) != now.service.NodeGroup.ID
 	return now.verdict(t.Spec).described() || !v.targets && otherGroup
+}
+
+// halfRemoved reports whether the clouds show what an interrupted removal leaves behind: only the
+// registration of a deleted endpoint, or only the endpoint of a deleted registration.
+func (s situation) halfRemoved() bool {
+	switch s.defect() {
+	case defectMissing, defectDeleting, defectOutdated:
+		return true
+	case defectDead:
+		return !s.endpoint.Connection.Status.registered()
+	}
+	return false
 }
 
 // updateClaim records what a member's last step has shown about its ownership.

@@ -62,6 +62,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 			left += ", so " + connection.Host + " points to " + connection.PrivateIPAddress + ", which Azure may assign to another machine"
 		}
 		return left, true
+	case r.Deleted.remove && !r.Begun.remove && r.Paired.outdated(e):
+		return "the private endpoint has been deleted and then re-created in Azure, and " + registration, true
 	case r.Deleted.remove && !r.Begun.remove && registration != "":
 		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):

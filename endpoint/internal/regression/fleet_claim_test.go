@@ -2,12 +2,15 @@ package regression
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -157,6 +160,40 @@ func TestRemovalOfARegistrationSurvivesAThirdCall(t *testing.T) {
 				if c.ID == old.ID {
 					t.Errorf("the fleet reports nothing, and the registration that was to be removed is still %s", c.State)
 				}
+			}
+		})
+	}
+}
+
+// A removal deletes the private endpoint and fails to delete the registration. Somebody creates the
+// endpoint again, and then the caller sets the spec again.
+func TestHalfFinishedRemovalContinuesAfterTheEndpointIsRecreated(t *testing.T) {
+	t.Parallel()
+	for name, retry := range map[string]bool{"at once": false, "after a denied retry": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			finishSaved(t, w.Client, fleet)
+			old := fleet.Members()[0].Endpoint
+			check(t, w.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Cloud: "tidbcloud", Method: "DELETE", Status: 400, Times: -1}))
+			fleet.Remove(w.Spec.EndpointID)
+			finishSaved(t, w.Client, fleet)
+			w.Simulator.ClearFaults()
+			service, err := privatelink.ParsePrivateLinkServiceID(old.ServiceID)
+			check(t, err)
+			w.createInAzure(w.Spec, service)
+			if retry {
+				fleet.LookNow()
+				finishSaved(t, w.client(w.Simulator.AddAPIKey(simulator.RoleProjectViewer, w.Simulator.Account().ProjectID), w.Simulator.Do), fleet)
+				if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrPermission) || !strings.Contains(err.Error(), old.Connection.ID) {
+					t.Errorf("the error is %v, want ErrPermission and the ID of the remaining registration", err)
+				}
+			}
+			check(t, fleet.Set(w.Spec))
+			fleet.LookNow()
+			finishSaved(t, w.Client, fleet)
+			if m := fleet.Members()[0]; m.Err != nil || !w.works(m.Endpoint) || m.Endpoint.Connection.ID == old.Connection.ID {
+				t.Errorf("the member has registration %s and the error %v, want a working endpoint with a new registration", m.Endpoint.Connection.ID, m.Err)
 			}
 		})
 	}
