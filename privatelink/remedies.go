@@ -178,7 +178,7 @@ func remedyByCode(code string) failure.Advice {
 	case "MissingSubscriptionRegistration":
 		return remedyRegister
 	case "RequestDisallowedByPolicy": // assumed
-		return "ask your Azure Policy administrator for an exemption from this policy, then try again"
+		return "change the request to comply with the policy (for example, add the required tags), or ask your Azure Policy administrator for an exemption"
 	case "ScopeLocked":
 		return remedyLocked
 	case "TooManyRequests", "SubscriptionRequestsThrottled":

@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -26,6 +28,39 @@ func TestReference(t *testing.T) {
 		}
 	}
 	golden(t, filepath.Join("..", "..", "..", "docs", "cli-reference.md"), b.String())
+}
+
+// TestJSONReference checks that docs/cli-json.md mentions every field of the JSON output.
+func TestJSONReference(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "cli-json.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var check func(reflect.Type)
+	check = func(view reflect.Type) {
+		switch view.Kind() {
+		case reflect.Slice:
+			check(view.Elem())
+		case reflect.Struct:
+			for _, field := range reflect.VisibleFields(view) {
+				name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+				if name == "" {
+					continue
+				}
+				if !strings.Contains(string(page), "`"+name+"`") {
+					t.Errorf("the page does not mention field %q of %s", name, view.Name())
+				}
+				check(field.Type)
+			}
+		}
+	}
+	for _, view := range []any{
+		auditView{}, clustersView{}, detailedPlanView{}, disconnectView{}, fleetPlanView{}, fleetView{},
+		listView{}, profilesView{}, reportView{}, stringView{}, versionView{},
+	} {
+		check(reflect.TypeOf(view))
+	}
 }
 
 func writeReference(b *strings.Builder, c *cobra.Command) {

@@ -161,6 +161,45 @@ func TestAdopt(t *testing.T) {
 	})
 }
 
+func TestAdoptWithReadPermissions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDiscovered})
+		err := errors.Join(
+			clouds.Simulator.DefineAzureRole("Adopter", []string{"Microsoft.Network/privateEndpoints/read", "Microsoft.Network/networkInterfaces/read"}, nil),
+			clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, "Adopter"),
+		)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ep, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil)
+		if err != nil || ep.Snapshot().Connection.Status != endpoint.StatusActive {
+			t.Errorf("the endpoint is not Active: %v", err)
+		}
+	})
+}
+
+func TestRestoreDeletedEndpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+		ctx, spec := t.Context(), clouds.Spec
+		poller, err := clouds.Azure.BeginDeletePrivateEndpoint(ctx, spec.ID(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := poller.PollUntilDone(ctx, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Client.Connect(ctx, spec, nil); !errors.Is(err, endpoint.ErrUnusable) {
+			t.Fatalf("got %v, want ErrUnusable", err)
+		}
+		spec.PrivateIPAddress, spec.MaxReplacements = clouds.Simulator.Snapshot().Connections[0].PrivateIPAddress, 1
+		ep, err := clouds.Client.Connect(ctx, spec, nil)
+		if err != nil || ep.Snapshot().PrivateIPAddress != spec.PrivateIPAddress {
+			t.Errorf("the endpoint was not restored at %s: %v", spec.PrivateIPAddress, err)
+		}
+	})
+}
+
 func TestDescribe(t *testing.T) {
 	for status, want := range map[int]string{http.StatusServiceUnavailable: "transient", http.StatusForbidden: "HTTP 403"} {
 		synctest.Test(t, func(t *testing.T) {

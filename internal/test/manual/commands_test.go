@@ -50,6 +50,7 @@ var prerequisites = map[string]string{
 	"docs/connect-application.md": connectOrders,
 	"docs/delete-and-audit.md":    connectOrders,
 	"docs/dns.md":                 connectOrders,
+	"docs/monitor.md":             connectOrders,
 	"docs/troubleshooting.md":     connectOrders,
 	"docs/adopt-endpoint.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"PUT","path":"ENDPOINT_ID?api-version=2024-05-01","body":{"location":"eastus2",` +
 		`"properties":{"subnet":{"id":"SUBNET_ID"},"manualPrivateLinkServiceConnections":[{"name":"tidb","properties":{"privateLinkServiceId":"SERVICE_ID"}}]}}}' && ` +
