@@ -85,7 +85,7 @@ func inspect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, c
 func describe(err error) string {
 	var response *azcore.ResponseError
 	switch {
-	case errors.Is(err, endpoint.ErrTemporary):
+	case errors.Is(err, endpoint.ErrTemporary), errors.Is(err, endpoint.ErrConflict):
 		return "transient failure, retry later"
 	case errors.As(err, &response):
 		return fmt.Sprintf("HTTP %d %s", response.StatusCode, response.ErrorCode)
