@@ -9,6 +9,7 @@ import (
 	"github.com/dolthub/go-mysql-server/memory"
 	"github.com/dolthub/go-mysql-server/server"
 	"github.com/dolthub/go-mysql-server/sql"
+	"github.com/dolthub/go-mysql-server/sql/mysql_db"
 )
 
 // buffer is how many bytes one side may write before the other has to read.
@@ -33,6 +34,7 @@ func newDatabase(options Options, config *tls.Config) (*database, error) {
 	provider := memory.NewDBProvider(schema)
 	db := &database{engine: gms.NewDefault(provider), listener: newTracked(), done: make(chan struct{})}
 	users := db.engine.Analyzer.Catalog.MySQLDb
+	users.SetPersister(&mysql_db.NoopPersister{}) // CREATE USER and GRANT panic without a persister
 	editor := users.Editor()
 	users.AddSuperUser(editor, "root", "%", string(options.Password))
 	editor.Close()

@@ -96,6 +96,23 @@ func TestIdentity(t *testing.T) {
 	})
 }
 
+func TestCreateUser(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
+		root := w.connect(t, nil)
+		for _, statement := range []string{"CREATE DATABASE shop", "CREATE USER app IDENTIFIED BY 'secret'", "GRANT ALL ON shop.* TO app"} {
+			if _, err := root.ExecContext(t.Context(), statement); err != nil {
+				t.Fatalf("%s: %v", statement, err)
+			}
+		}
+		app := w.connect(t, func(c *mysql.Config) { c.User, c.Passwd, c.DBName = "app", "secret", "shop" })
+		if _, err := app.ExecContext(t.Context(), "CREATE TABLE orders (id INT PRIMARY KEY)"); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // A driver reports each reason for which a connection does not reach the database.
 func TestDenied(t *testing.T) {
 	t.Parallel()

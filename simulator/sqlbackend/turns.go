@@ -111,13 +111,18 @@ func (t *turns) take(ctx context.Context, c *mysql.Conn, work func() error) erro
 			return ctx.Err()
 		}
 	}
-	err := work()
+	defer t.finish(id) // even if the engine panics, which closes only this connection
+	return work()
+}
+
+// finish gives up a connection's turn after a statement, unless its transaction is still open.
+func (t *turns) finish(id uint32) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	session := t.sessions[id]
 	if session != nil && inTransaction(session) {
 		t.holder = id
-		return err
+		return
 	}
 	if session != nil && session.GetTransaction() != nil { // left over from an error
 		_ = session.Rollback(nil, session.GetTransaction())
@@ -125,7 +130,6 @@ func (t *turns) take(ctx context.Context, c *mysql.Conn, work func() error) erro
 	}
 	t.holder = 0
 	<-t.turn
-	return err
 }
 
 // inTransaction reports whether the session's transaction ends with a COMMIT or
