@@ -42,6 +42,7 @@ func confirmAt(looks int, after time.Duration) time.Duration {
 // none.
 type doubt struct {
 	Conclusion string
+	Subject    string    `json:",omitempty"` // see [subject]
 	Since      time.Time // the first read with this conclusion
 	Looks      int       // the number of consecutive reads with it
 	err        error     // the last error, if any; not encoded
@@ -65,7 +66,9 @@ func (d doubt) confirmed(after time.Duration, now time.Time) bool {
 }
 
 // settled returns the conclusion as confirmed, in a form that further reads and time do not change.
-func (d doubt) settled() doubt { return doubt{Conclusion: d.Conclusion, Looks: confirmLooks} }
+func (d doubt) settled() doubt {
+	return doubt{Conclusion: d.Conclusion, Subject: d.Subject, Looks: confirmLooks}
+}
 
 // pause returns how long to wait before the next read.
 func (d doubt) pause(after time.Duration, now time.Time) time.Duration {

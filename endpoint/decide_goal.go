@@ -53,7 +53,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// After the run has deleted the private endpoint, or proved it gone, its registration follows
 		// at once.
 		proved := now.Begun.create && now.Paired.Gone && now.defect() == defectOutdated
-		return !now.Begun.remove && !proved && (g.keeps || g.removes)
+		return !now.orphaned() && !proved && (g.keeps || g.removes)
 	case action == ActionDeleteEndpoint && now.Begun.unregister && dead(now.endpoint.ConnectionStatus):
 		return false // after the registration is gone, the connection stays dead
 	case action == ActionDeleteEndpoint:

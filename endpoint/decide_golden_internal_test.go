@@ -45,7 +45,10 @@ func TestDecisions(t *testing.T) {
 		{"nothing has been begun", func(*Spec, *situation) {}},
 		{"the run has created the private endpoint", func(_ *Spec, s *situation) { s.begin(ActionCreateEndpoint) }},
 		{"the run has accepted it", func(_ *Spec, s *situation) { s.begin(ActionAccept) }},
-		{"the run has deleted it in Azure", func(_ *Spec, s *situation) { s.begin(ActionDeleteEndpoint) }},
+		{"the run has deleted it in Azure", func(_ *Spec, s *situation) {
+			s.begin(ActionDeleteEndpoint)
+			s.Orphaned = s.endpoint.Connection.ID
+		}},
 		{"the run has deleted its registration", func(_ *Spec, s *situation) { s.begin(ActionUnregister) }},
 		{"the registered address is another one", func(_ *Spec, s *situation) {
 			if s.endpoint.Connection.ID != "" {

@@ -27,6 +27,7 @@ type outcome struct {
 	looked  bool          // the step was a read, which counts toward a conclusion
 	refused bool          // a change failed with a transient error
 	hint    time.Duration // the Retry-After of the last response, or 0
+	oldest  time.Time     // when the oldest read that the step used was started
 }
 
 // next returns the updated memory, whose Action is the next action, and the pause before that action.
@@ -43,21 +44,25 @@ func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration,
 	if m.Refused.Conclusion != string(action) {
 		m.Refused = doubt{}
 	}
-	if !g.doubtful(s.situation, action, err) {
+	doubtful, subject := g.doubtful(s.situation, action, err), subject(action, s.endpoint)
+	if !doubtful || m.Doubt.Subject != "" && m.Doubt.Subject != subject {
 		m.Doubt = doubt{}
-	} else if conclusion := conclusion(action, err); s.looked || m.Doubt.Conclusion != conclusion {
-		m.Doubt.add(conclusion, s.at)
 	}
-	span := t.confirmAfter
+	if conclusion := conclusion(action, err); doubtful && (s.looked || m.Doubt.Conclusion != conclusion) {
+		m.Doubt.add(conclusion, s.at)
+		m.Doubt.Subject = subject
+	}
+	// A fleet's list can be older than the step that uses it, so the age of the reads counts.
+	span, readAt := t.confirmAfter, cmp.Or(s.oldest, s.at)
 	if g.harmless(s.situation) {
-		span /= 12
+		span, readAt = span/12, s.at // a fleet reuses its list for these reads
 	}
 
 	var pause time.Duration
 	switch {
 	case s.refused && !m.Refused.IsZero():
 		action, pause = ActionConfirm, m.Refused.retryPause(span, s.at)
-	case !m.Doubt.IsZero() && !m.Doubt.confirmed(span, s.at) && !g.plans:
+	case !m.Doubt.IsZero() && !m.Doubt.confirmed(span, readAt) && !g.plans:
 		action, pause, err = ActionConfirm, m.Doubt.pause(span, s.at), nil
 	case action != ActionNone && !action.Changes():
 		pause = cmp.Or(s.hint, t.after(action))
@@ -77,6 +82,19 @@ func conclusion(action Action, err error) string {
 		return "a resource that the spec refers to was not found"
 	}
 	return problem(err)
+}
+
+// subject identifies what an action would delete, or is "" if it deletes nothing. Reads of one
+// endpoint or registration confirm nothing about a successor with the same name.
+func subject(action Action, e EndpointSnapshot) string {
+	if action != ActionDeleteEndpoint && action != ActionUnregister {
+		return ""
+	}
+	id := lastSegment(e.NetworkInterfaceID) + "/"
+	if e.Connection.Status.registered() {
+		id += e.Connection.ID
+	}
+	return id
 }
 
 // timing contains the client options that determine pauses.

@@ -75,6 +75,13 @@ func (s situation) untouched() bool {
 // dangling reports whether TiDB Cloud shows a usable registration that has no private endpoint.
 func (s situation) dangling() bool { return s.defect() == defectMissing }
 
+// orphaned reports whether the run has deleted the private endpoint of the listed registration. Any
+// other registration may belong to a successor that Azure does not show yet.
+func (s situation) orphaned() bool {
+	c := s.endpoint.Connection
+	return s.Begun.remove && (c.ID == s.Orphaned || !c.Status.registered())
+}
+
 // requireUsable returns an error if the endpoint is unusable.
 func (s situation) requireUsable(op string) error {
 	v := s.verdict(Spec{})

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"context"
 	"sync"
 	"time"
 )
@@ -47,7 +48,7 @@ func (u *unfinishedRemovals) take(spec Spec) (unfinishedRemoval, bool) {
 
 // continueRemoval gives a run that has just read both clouds the progress of an earlier run, unless
 // the endpoint or its registration has been re-created since.
-func (r *run) continueRemoval() {
+func (r *run) continueRemoval(ctx context.Context) {
 	earlier, ok := r.client.seen.removals.take(r.spec)
 	e := r.endpoint.Snapshot()
 	if !ok || e.NetworkInterfaceID != "" && e.NetworkInterfaceID != earlier.last.NetworkInterfaceID || e.Connection.ID != "" && e.Connection.ID != earlier.last.Connection.ID {
@@ -55,5 +56,9 @@ func (r *run) continueRemoval() {
 	}
 	m := earlier.memory
 	m.adjustClock(earlier.stopped, earlier.due, time.Now())
-	r.Doubt, r.Refused, r.changes, r.Shown, r.history = m.Doubt, m.Refused, m.changes, m.Shown, earlier.history
+	r.Refused, r.changes, r.Shown, r.history = m.Refused, m.changes, m.Shown, earlier.history
+	// Earlier reads cannot show what happened between the calls, so a call that has the time confirms again.
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*r.client.confirmAfter() {
+		r.Doubt = m.Doubt
+	}
 }

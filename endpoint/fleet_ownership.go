@@ -3,6 +3,7 @@ package endpoint
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 )
@@ -15,6 +16,28 @@ type claim struct {
 	Group string `json:",omitempty"` // the ID of the node group, even if Spec leaves it out
 	// Named means that the node group is known not to be the cluster's default one.
 	Named bool `json:",omitempty"`
+	// Former contains the member's earlier claims at other node groups, whose registrations must
+	// still be deleted.
+	Former []claim `json:",omitempty"`
+}
+
+// succeededBy returns the claim that replaces c, with the earlier claims at all other node groups.
+func (c claim) succeededBy(next claim) claim {
+	for _, former := range append(slices.Clip(c.Former), claim{Spec: c.Spec, Group: c.Group, Named: c.Named}) {
+		if former.Group != "" && former.Group != next.Group {
+			next.Former = append(next.Former, former)
+		}
+	}
+	return next
+}
+
+// toCleanUp returns the claim whose registration a cleanup deletes, and the claim that remains afterward.
+func (c claim) toCleanUp() (cleaned, rest claim) {
+	if len(c.Former) == 0 {
+		return c, claim{}
+	}
+	cleaned, c.Former = c.Former[0], c.Former[1:]
+	return cleaned, c
 }
 
 // takenBack is a removal that a later Set has canceled. The next read decides whether the endpoint
@@ -67,7 +90,7 @@ func (f *fleet) set(spec Spec) *member {
 
 // remove starts the removal of the endpoint that a member owns. Call sweep after the last one.
 func (f *fleet) remove(m *member) {
-	if m.Next = nil; m.Removing && !m.Cleanup {
+	if m.Next = nil; m.Removing && (!m.Cleanup || m.Owned.Group == "") {
 		return
 	}
 	spec := m.spec
@@ -108,18 +131,26 @@ func (f *fleet) succeed(spec Spec, s standing, before *member) *member {
 // is known without a read.
 func (m *member) mayKeep(spec Spec) bool {
 	switch last := m.snapshot(); {
-	case m.leaving():
+	case m.deleting():
 		return false
 	case errors.Is(m.err, ErrMismatch):
 		return true // the member has nothing to remove
-	case m.Deleted.remove && last.ProvisioningState == "", m.Deleted.unregister && !last.Connection.Status.registered():
-		return false // the removal stopped halfway
+	case m.stoppedHalfway():
+		return false
 	case !m.mayBeAt(m.spec.NodeGroup, spec.NodeGroup):
 		return false
 	case last.ProvisioningState != "":
 		return len(last.fromSpec(spec)) == 0
 	}
 	return sameShape(spec, m.spec)
+}
+
+// stoppedHalfway reports whether a removal may have deleted one side, and has then seen only the other.
+func (m *member) stoppedHalfway() bool {
+	last := m.snapshot()
+	onlyRegistration := last.onlyRegistered() || m.Paired.outdated(last)
+	onlyEndpoint := dead(last.ConnectionStatus) && !last.Connection.Status.registered()
+	return (m.Started || m.Resting) && (m.Deleted.remove && onlyRegistration || m.Deleted.unregister && onlyEndpoint)
 }
 
 // sameShape reports whether two specs agree on what the ownership check compares in Azure.
@@ -151,9 +182,10 @@ func (m *member) decideConnect(spec Spec, now situation) (Action, error) {
 	case now.notFound != nil:
 	case m.resumesRemoval(now):
 		return ActionNone, errRemoveFirst
+	case m.TakenBack != nil && !now.service.identified():
 	case m.TakenBack != nil && m.TakenBack.Begun:
 		return ActionNone, errNothingDeleted // a stale read would show the same
-	case m.moved(now.service) && (!v.exists || v.described()):
+	case len(m.Owned.Former) > 0, m.moved(now.service) && (!v.exists || v.described()):
 		return ActionNone, errCleanUpFirst
 	}
 	return decideConnect(spec, now)
@@ -186,7 +218,7 @@ func (m *member) resumesRemoval(now situation) bool {
 // registration of a deleted endpoint, or only the endpoint of a deleted registration.
 func (s situation) halfRemoved() bool {
 	switch s.defect() {
-	case defectMissing, defectDeleting, defectOutdated:
+	case defectMissing, defectDeleting:
 		return true
 	case defectDead:
 		return !s.endpoint.Connection.Status.registered()
@@ -204,7 +236,7 @@ func (m *member) updateClaim() {
 		m.Address = cmp.Or(now.endpoint.PrivateIPAddress, m.Address)
 		return
 	}
-	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && !m.resumesRemoval(now) {
+	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
 		m.TakenBack = nil
 	}
 	m.narrowClaim(now)
@@ -212,9 +244,9 @@ func (m *member) updateClaim() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
 	confirmed := m.Owned.Group == "" || now.endpoint.shows(m.spec)
-	if m.created || confirmed && now.verdict(m.spec).described() && !m.moved(now.service) {
+	if m.created || confirmed && now.verdict(m.spec).described() {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
-		m.Owned = claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
+		m.Owned = m.Owned.succeededBy(claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group})
 	}
 }
 
@@ -242,16 +274,42 @@ func (f *fleet) redirect(m *member) bool {
 	case errors.Is(m.err, errNothingDeleted):
 		f.postpone(spec, standing{Owned: m.Owned}, m)
 	case errors.Is(m.err, errCleanUpFirst):
-		f.postpone(m.Owned.Spec, standing{Removing: true, Cleanup: true, Next: &spec, Owned: m.Owned}, m)
-	case m.err != nil || m.Action != ActionNone || m.Next == nil:
+		f.cleanUp(m.Owned, &spec, m)
+	case m.err != nil || m.Action != ActionNone || !m.Removing:
 		return false
-	case m.Cleanup && m.situation().verdict(spec).targets:
-		f.postpone(*m.Next, standing{Owned: m.Owned}, m) // the endpoint is there after all
 	default:
-		f.releaseAddress(m)
-		f.postpone(*m.Next, standing{}, nil)
+		return f.afterRemoval(m)
 	}
 	return true
+}
+
+// afterRemoval starts the work that follows a finished removal or cleanup, and reports whether there is any.
+func (f *fleet) afterRemoval(m *member) bool {
+	owned := claim{Former: m.Owned.Former}
+	if m.Cleanup {
+		var cleaned claim
+		if cleaned, owned = m.Owned.toCleanUp(); m.Next != nil && m.situation().verdict(m.spec).targets {
+			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
+			return true
+		}
+	}
+	switch {
+	case len(owned.Former) > 0:
+		f.releaseAddress(m)
+		f.cleanUp(owned, m.Next, nil)
+	case m.Next != nil:
+		f.releaseAddress(m)
+		f.postpone(*m.Next, standing{Owned: owned}, nil)
+	default:
+		return false
+	}
+	return true
+}
+
+// cleanUp starts to delete the registration at a former node group.
+func (f *fleet) cleanUp(owned claim, next *Spec, before *member) {
+	cleaned, _ := owned.toCleanUp()
+	f.postpone(cleaned.Spec, standing{Removing: true, Cleanup: true, Next: next, Owned: owned}, before)
 }
 
 // postpone starts a member in the next step. The caller saves the fleet before that, so a repeated

@@ -24,7 +24,11 @@ import (
 //
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the spec's name changes before the next call, that endpoint is not deleted.
-// [Client.Audit] reports it as not registered.
+// [Client.Audit] reports it as not registered. If Azure's response to a creation is lost and the name
+// then changes, any endpoint that matches the former spec counts as the one that was created.
+//
+// After the removal has finished, another call with that state checks with a single read that the
+// endpoint is still gone. So store an empty state before you connect the endpoint again.
 //
 // Azure denies all access to a deleted resource group if the credential's role was assigned there. A
 // recorded endpoint then counts as deleted if TiDB Cloud reports a problem with its registration or
@@ -96,16 +100,19 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 	}
 	list := []ownedEndpoint{mine}
 	for _, other := range owned {
-		if other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup {
-			if !r.created && !now.endpoint.shows(r.spec) {
-				return owned
-			}
-			list[0].Registration = cmp.Or(mine.Registration, other.Registration)
-		} else if len(list) < maxOwned {
+		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
+		// A creation with an unknown outcome does not prove that the earlier endpoint is gone.
+		unproven := now.endpoint.ProvisioningState == "" && !sameShape(other.Spec, mine.Spec)
+		switch {
+		case !same || unproven:
 			list = append(list, other)
+		case !r.created && !now.endpoint.shows(r.spec):
+			return owned
+		case !r.created:
+			list[0].Registration = cmp.Or(mine.Registration, other.Registration)
 		}
 	}
-	return list
+	return list[:min(len(list), maxOwned)]
 }
 
 // target returns the spec that deletes the endpoint. If the current spec no longer refers to the
@@ -207,8 +214,8 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	now := r.situation()
 	v, registration := now.verdict(owned.Spec), now.endpoint.Connection
 	// If the result of the acceptance was lost, a registration that the successor does not use may be ours.
-	unrecorded := owned.Registration == "" && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
-	mine := registration.Status.registered() && (registration.ID == owned.Registration || unrecorded)
+	unused := registration.Status.registered() && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
+	mine := registration.Status.registered() && registration.ID == owned.Registration || unused && owned.Registration == ""
 	switch {
 	case v.described() && mine && r.endpoint.succeedsRegistered():
 		owned.Interface = lastSegment(now.endpoint.NetworkInterfaceID) // Reconcile re-created it, and that result was lost
@@ -220,7 +227,7 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 		owned.Cleanup = true
 		return true
 	}
-	if mine {
+	if mine || unused {
 		s.warn("registration " + registration.ID + " was not deleted, because another private endpoint now has the ID " + r.resource() + "; if that endpoint does not need the registration, delete it in TiDB Cloud")
 	}
 	return false

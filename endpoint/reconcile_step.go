@@ -204,7 +204,7 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		}
 		m.Doubt, state.Err = r.Doubt.settled(), saveError(err)
 	} else {
-		m.Begun = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}
+		m.Begun, m.Orphaned = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}, r.Orphaned
 		if r.Doubt.confirmed(r.client.confirmAfter(), time.Now()) {
 			m.Doubt = r.Doubt.settled()
 		}

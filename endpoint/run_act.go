@@ -202,10 +202,22 @@ func (r *run) beginCreate(ctx context.Context) error {
 		r.pair(pairing{Registration: snapshot.Connection.ID, Gone: true})
 	}
 	r.endpoint.setAzure(privatelink.PrivateEndpoint{
-		Location: service.Region, ProvisioningState: privatelink.ProvisioningStateUpdating, SubnetID: r.spec.SubnetID,
+		Location: service.Region, ProvisioningState: privatelink.ProvisioningStateUpdating, SubnetID: r.spec.SubnetID, NetworkInterfaceID: interfaceIn(r.reply),
 		Connections: []privatelink.Connection{{ServiceID: service.ResourceID, Status: privatelink.ConnectionStatusPending}},
 	})
 	return nil
+}
+
+// interfaceIn returns the ID of the network interface in the response to a creation (recorded), or "".
+// It identifies the new endpoint even if the endpoint is never read.
+func interfaceIn(response *http.Response) string {
+	var body struct {
+		Properties struct{ NetworkInterfaces []struct{ ID string } }
+	}
+	if response == nil || runtime.UnmarshalAsJSON(response, &body) != nil || len(body.Properties.NetworkInterfaces) == 0 {
+		return ""
+	}
+	return body.Properties.NetworkInterfaces[0].ID
 }
 
 // sendCreate sends a creation or a repair once. A retry without a read would remove what
@@ -276,6 +288,7 @@ func (r *run) beginUnregister(ctx context.Context) error {
 			return err
 		}
 		if now := r.endpoint.Snapshot().Connection; now.ID != connection.ID || now.Status == StatusDeleting {
+			r.Begun.unregister = false // somebody else deleted it, and may have registered the endpoint again
 			return nil
 		}
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
@@ -303,8 +316,12 @@ func (r *run) lookForRegistration(ctx context.Context) error {
 // beginDelete sends the deletion once. A retry without a read could delete an endpoint that somebody
 // has created since, so the run reads before it retries.
 func (r *run) beginDelete(ctx context.Context) error {
-	if now := r.endpoint.Snapshot(); r.Paired.Registration != now.Connection.ID {
+	now := r.endpoint.Snapshot()
+	if r.Paired.Registration != now.Connection.ID {
 		r.pair(pair(now))
+	}
+	if r.Orphaned = ""; now.Connection.Status.registered() {
+		r.Orphaned = now.Connection.ID
 	}
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")

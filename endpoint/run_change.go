@@ -19,7 +19,7 @@ func (r *run) change(ctx context.Context) (attempted bool, err error) {
 			return true, r.refused(ctx, action, err)
 		}
 	}
-	if r.rechecks() || r.startsReplacement() {
+	if r.rechecks() {
 		if err := r.heed(ctx, func(ctx context.Context) error { return r.tolerate(ctx, r.recheck(ctx)) }); err != nil {
 			return false, err
 		}
@@ -73,11 +73,13 @@ const decidedFor = 10 * time.Second
 func (r *run) late() bool {
 	e, age := r.endpoint.Snapshot(), time.Since(r.decided)
 	switch {
+	case r.startsReplacement():
+		return true // even the last read of the confirmation may have been delayed between the two clouds
 	case r.Action == ActionAccept:
 		return age > time.Minute // registrations routinely wait for the rate limit
 	case r.Action == ActionCreateEndpoint && e.ProvisioningState == "":
 		return false // beginCreate reads the endpoint itself
-	case r.Action == ActionUnregister && r.Begun.remove && e.ProvisioningState == "" && e.Connection.Status.registered():
+	case r.Action == ActionUnregister && e.onlyRegistered() && r.situation().orphaned():
 		return false // nothing can revive the registration of an endpoint that this run has deleted
 	}
 	return age > decidedFor
@@ -95,9 +97,6 @@ func (r *run) recheck(ctx context.Context) error {
 		if _, err := cached(r.source.reads(), clusterKey(r.service.group), func() (any, error) { return nil, r.service.refreshCluster(ctx) }); err != nil {
 			return wrap("read cluster", r.service.group.Cluster, err)
 		}
-	}
-	if !r.rechecks() {
-		return nil
 	}
 	late, before := r.late(), r.endpoint.Snapshot()
 	if err := r.refreshAzure(ctx); err != nil {

@@ -67,7 +67,7 @@ func (r *run) step(ctx context.Context) error {
 
 // heed calls send and records the outcome of its requests. The step counts as a read unless send makes a change.
 func (r *run) heed(ctx context.Context, send func(context.Context) error) error {
-	r.outcome = outcome{looked: true}
+	r.outcome = outcome{looked: true, oldest: time.Now()}
 	err := send(policy.WithCaptureResponse(ctx, &r.reply))
 	r.outcome.hint, r.reply = pipeline.RetryAfter(r.reply), nil
 	return err

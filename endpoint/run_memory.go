@@ -68,6 +68,8 @@ func (m *memory) adjustClock(saved, due, now time.Time) {
 // changes records the changes that a run has started.
 type changes struct {
 	Begun tried `json:",omitzero"`
+	// Orphaned is the registration that the private endpoint had when its deletion was sent.
+	Orphaned string `json:",omitempty"`
 	// Replacing means that the endpoint is being deleted in order to be created again.
 	Replacing bool `json:",omitempty"`
 	// Replaced is the number of replacements that were begun.
@@ -87,7 +89,7 @@ func (c *changes) begin(action Action) {
 	}
 	switch action {
 	case ActionCreateEndpoint:
-		c.Replacing, c.Begun = false, tried{create: true}
+		c.Replacing, c.Orphaned, c.Begun = false, "", tried{create: true}
 	case ActionAccept:
 		c.Replacing, c.Begun = false, tried{create: c.Begun.create, accept: true}
 	case ActionUnregister, ActionDeleteEndpoint:

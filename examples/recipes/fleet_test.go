@@ -35,6 +35,16 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 	if err := fleet.Set(specs...); err != nil {
 		return err
 	}
+	store := func() error {
+		state, err := json.Marshal(fleet)
+		if err != nil {
+			return err
+		}
+		return save(state)
+	}
+	if err := store(); err != nil { // so that a crash cannot lose the new specs
+		return err
+	}
 	options := &endpoint.StepFleetOptions{LookAgainAfter: time.Hour, Resumed: saved != nil}
 	for {
 		step, err := client.StepFleet(ctx, fleet, options)
@@ -42,11 +52,7 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 			return err
 		}
 		options.Resumed = false
-		state, err := json.Marshal(fleet)
-		if err != nil {
-			return err
-		}
-		if err := save(state); err != nil {
+		if err := store(); err != nil {
 			return err
 		}
 		if step.Next.IsZero() {

@@ -1,7 +1,9 @@
 package regression
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -154,6 +156,52 @@ func TestAuditFindsEachRegistrationThatIsLeft(t *testing.T) {
 			for _, c := range left {
 				if !slices.ContainsFunc(audit.Findings, func(f endpoint.Finding) bool { return f.Connection.ID == c.ID }) {
 					t.Errorf("if %s, no finding names the registration that is left with cluster %s", name, c.NodeGroup.Cluster)
+				}
+			}
+		})
+	}
+}
+
+func (w testbed) audit(client *endpoint.Client, clusters ...string) *endpoint.Audit {
+	audit, err := client.Audit(w.t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: clusters}, nil)
+	if audit == nil {
+		w.t.Fatal(err)
+	}
+	return audit
+}
+
+// TestLeftoverRegistrationDoesNotClaimAnAlias for Audit: two services have the same name.
+func TestAuditSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
+	for _, both := range []bool{false, true} {
+		bubble(t, fmt.Sprint("both clusters audited ", both), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			first := w.alias(w.ServiceID.String())
+			second, ids := w.another(simulator.Cluster{})
+			alias := w.alias(ids.ServiceID)
+			check(t, w.Simulator.FailNextAcceptance(w.Spec.NodeGroup.Cluster, "no"))
+			if _, err := w.Client.Connect(t.Context(), w.Spec, nil); !errors.Is(err, endpoint.ErrUnusable) {
+				t.Fatal(err)
+			}
+			w.deleteInAzure(w.Spec.EndpointID)
+			w.createInAzure(second, alias)
+			working := w.connect(second)
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if err != nil {
+					return nil, err
+				}
+				body, err := io.ReadAll(response.Body)
+				body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name))
+				response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+				return response, err
+			})
+			clusters := []string{w.Spec.NodeGroup.Cluster}
+			if both {
+				clusters = []string{ids.ClusterID, w.Spec.NodeGroup.Cluster}
+			}
+			for _, f := range w.audit(client, clusters...).Findings {
+				if w.works(working) && slices.Contains(f.SafeToDelete, endpoint.OriginAzure) {
+					t.Errorf("a working endpoint (%s) is called safe to delete in %v: %s", f.ConnectionStatus, f.SafeToDelete, f.Found)
 				}
 			}
 		})

@@ -3,6 +3,7 @@ package regression
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -158,5 +159,71 @@ func TestFinalizerAfterAnEarlyRenameLeavesNothing(t *testing.T) {
 				t.Error(left)
 			}
 		})
+	}
+}
+
+// The spec is renamed right after the creation. Later a neighbor replaces the endpoint with the former name.
+func TestFinalizerSparesTheSuccessorOfAnEndpointThatWasRenamedEarly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionCreateEndpoint)
+		renamed := w.Spec
+		renamed.EndpointID.Name = "renamed"
+		state = w.reconciled(renamed, state)
+		w.deleteInAzure(w.Spec.EndpointID) // as the audit advises
+		time.Sleep(24 * time.Hour)
+		theirs := w.connect(w.Spec)
+		result, err := w.finalized(renamed, state)
+		if !w.works(theirs) {
+			t.Errorf("the finalizer has deleted a neighbor's working endpoint, and returns %v, %q", err, result.Message)
+		}
+	})
+}
+
+// TestFinalizerAfterALostAcceptanceAndAReusedName, but the lost acceptance is that of a replacement.
+func TestFinalizerAfterALostSecondAcceptanceAndAReusedName(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		state, renamed, theirs := w.reconciled(spec, ""), spec, spec
+		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+		state, _ = w.callUntil((*endpoint.Client).Reconcile, spec, state, endpoint.ActionAccept)
+		ours := w.Simulator.Snapshot().Connections[0].ID
+		renamed.EndpointID.Name = "renamed"
+		state = w.reconciled(renamed, state)
+		w.deleteInAzure(spec.EndpointID)
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		w.createInAzure(theirs, w.ServiceID)
+		result, err := w.finalized(renamed, state)
+		if now := w.stateOf(ours); now != "" && err == nil && result.Message == "" {
+			t.Errorf("no error or warning, but registration %s is still %s", ours, now)
+		}
+	})
+}
+
+// The subnet changes right after the creation. A stale read causes a second creation, which gets a 503.
+func TestFailedCreationKeepsTheRecordOfTheFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		spec := w.Spec
+		spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
+		_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionCreateEndpoint)
+		away := spec
+		away.NodeGroup.ID = "1" // a typo, which is corrected at once
+		result, _ := w.process().Reconcile(t.Context(), away, &endpoint.ReconcileOptions{State: state})
+		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+		state = w.callUntilError((*endpoint.Client).Reconcile, spec, result.State)
+		spec.EndpointID.Name = "renamed"
+		w.wantNothingSilentlyLeft(w.finalized(spec, w.reconciled(spec, state)))
+	})
+}
+
+func (w testbed) wantNothingSilentlyLeft(result endpoint.Reconciliation, err error) {
+	w.t.Helper()
+	if left := w.remains(); left != "" && err == nil && result.Message == "" {
+		w.t.Errorf("the removal succeeds without a warning, and leaves %s", left)
 	}
 }

@@ -1,0 +1,41 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func readsEndpoint(r *http.Request, spec endpoint.Spec) bool {
+	return r.Method == http.MethodGet && strings.EqualFold(r.URL.Path, spec.EndpointID.String())
+}
+
+func tooMany(r *http.Request, seconds string) (*http.Response, error) {
+	response, err := answer(r, http.StatusTooManyRequests, `{"error":{"code":"TooManyRequests","message":"slow down"}}`)
+	response.Header.Set("Retry-After", seconds)
+	return response, err
+}
+
+// failAcceptance leaves the testbed's endpoint FAILED, and returns a spec that may replace it.
+func (w testbed) failAcceptance() endpoint.Spec {
+	w.t.Helper()
+	check(w.t, w.Simulator.FailNextAcceptance(w.Spec.NodeGroup.Cluster, "no luck"))
+	if _, err := w.process().Connect(w.t.Context(), w.Spec, nil); err == nil {
+		w.t.Fatal("the acceptance did not fail")
+	}
+	spec := w.Spec
+	spec.MaxReplacements = 1
+	return spec
+}
+
+// refuseUnregistrations lets TiDB Cloud fail every deletion until the faults are cleared.
+func (w testbed) refuseUnregistrations() {
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+}
+
+// missOnce lets one read of Azure miss a private endpoint.
+func (w testbed) missOnce(spec endpoint.Spec) {
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodGet, Path: spec.EndpointID.String(), Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound"}))
+}

@@ -1,0 +1,153 @@
+package regression
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A removal has deleted an endpoint that was never registered. A neighbor uses the free name in
+// another subnet. One outdated read of Azure must not cost the neighbor its registration.
+func TestRemovalSparesANeighborsRegistration(t *testing.T) {
+	t.Parallel()
+	bubble(t, "fleet and one wrong response", func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, neighbor := fleetOf(t, w.Spec), w.Spec
+		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		stepOnce(t, w.Client, fleet)
+		time.Sleep(25 * time.Second)
+		fleet.Remove(w.Spec.EndpointID)
+		for next := stepOnce(t, w.Client, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) > 0; next = stepOnce(t, w.Client, fleet) {
+			time.Sleep(time.Until(next))
+		}
+		theirs := w.connect(neighbor) // while the fleet's worker is down
+		check(t, w.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Method: "GET", Path: w.Spec.EndpointID.String(), Status: 404, Code: "ResourceNotFound"}))
+		if finishSaved(t, w.process(), fleet); !w.works(theirs) {
+			t.Errorf("the neighbor's working connection was cut; its registration is %q", w.stateOf(theirs.Connection.ID))
+		}
+	})
+	for _, after := range []time.Duration{15 * time.Second, 100 * time.Second} {
+		bubble(t, fmt.Sprint("Disconnect and lag ", after), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 60 * time.Second, Steady: true}})
+			neighbor := w.Spec
+			neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+			w.startCreating(w.Spec)
+			time.Sleep(5 * time.Minute)
+			done := make(chan error)
+			go func() { done <- w.process().Disconnect(t.Context(), w.Spec, nil) }()
+			time.Sleep(after)
+			w.startCreating(neighbor)
+			time.Sleep(25 * time.Second)
+			theirs := w.register(neighbor, "10.9.0.4")
+			<-done
+			if time.Sleep(10 * time.Minute); w.stateOf(theirs) == "" {
+				t.Errorf("the neighbor's registration was deleted")
+			}
+		})
+	}
+}
+
+// A replacement has deleted the private endpoint, and TiDB Cloud fails to delete the registration. An
+// operator finishes the repair by hand. One read that misses the new endpoint must delete nothing.
+func TestInterruptedReplacementSparesANewRegistration(t *testing.T) {
+	for _, name := range []string{"one wrong read of a working endpoint", "reads lag by 45 seconds"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no"))
+			w.refuseUnregistrations()
+			state := w.callUntilError((*endpoint.Client).Reconcile, spec, "")
+			w.Simulator.ClearFaults()
+			if name == "reads lag by 45 seconds" {
+				check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
+			}
+			w.unregister()
+			registration := w.connectByHand(spec)
+			if name != "reads lag by 45 seconds" {
+				time.Sleep(time.Hour)
+				w.missOnce(spec)
+			}
+			before := w.stateOf(registration)
+			result, err := w.process().Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: state})
+			if now := w.stateOf(registration); now != before {
+				t.Errorf("after one call (%s, %v) the new registration is %s; it was %s", result.Action, err, now, before)
+			}
+		})
+	}
+}
+
+// The same for a finalizer, whose name a neighbor has taken in another subnet.
+func TestInterruptedFinalizerSparesANeighborsRegistration(t *testing.T) {
+	for _, name := range []string{"one wrong read of a working endpoint", "reads lag by 45 seconds"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			theirs, state := w.Spec, w.reconciled(w.Spec, "")
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+			w.refuseUnregistrations()
+			state = w.callUntilError((*endpoint.Client).ReconcileDisconnect, w.Spec, state)
+			w.Simulator.ClearFaults()
+			if name == "reads lag by 45 seconds" {
+				check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
+			}
+			w.unregister()
+			registration := w.connectByHand(theirs)
+			if name != "reads lag by 45 seconds" {
+				time.Sleep(time.Hour)
+				w.missOnce(theirs)
+			}
+			before := w.stateOf(registration)
+			result, err := w.process().ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+			if now := w.stateOf(registration); now != before {
+				t.Errorf("after one call (%s, %v) the neighbor's registration is %s; it was %s", result.Action, err, now, before)
+			}
+		})
+	}
+}
+
+// Another tool has just replaced the endpoint and its registration, and TiDB Cloud's reads lag.
+func TestRemovalFindsTheCurrentRegistration(t *testing.T) {
+	t.Parallel()
+	const wait = 21 * time.Second
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}})
+		old := w.connect(w.Spec)
+		_, err := w.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), w.Spec.NodeGroup.Cluster, w.Spec.NodeGroup.ID, old.Connection.ID, nil)
+		check(t, err)
+		w.deleteInAzure(w.Spec.EndpointID)
+		created := w.createInAzure(w.Spec, w.ServiceID)
+		for w.stateOf(old.Connection.ID) != "" {
+			time.Sleep(time.Second)
+		}
+		current := w.register(w.Spec, created.PrivateIPAddress)
+		time.Sleep(wait)
+		err = w.process().Disconnect(t.Context(), w.Spec, nil)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(current) != "" {
+			t.Errorf("the removal reported success, and the registration is still %s", w.stateOf(current))
+		}
+	})
+}
+
+// An operator deletes an outdated registration and accepts the endpoint again. Disconnect starts while
+// TiDB Cloud's reads, which lag by 65 seconds, still show the old registration.
+func TestDisconnectAfterANewRegistrationWhileTiDBCloudLags(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		address := w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: 65 * time.Second, Steady: true}))
+		w.unregister()
+		registration := w.register(w.Spec, address)
+		err := w.process().Disconnect(t.Context(), w.Spec, nil)
+		time.Sleep(time.Hour)
+		if now := w.stateOf(registration); err == nil && now != "" {
+			t.Errorf("Disconnect succeeds, but an hour later registration %s is still %s", registration, now)
+		}
+	})
+}
