@@ -1,6 +1,7 @@
 package recipes
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"testing"
@@ -130,6 +131,19 @@ func TestFailedRegistration(t *testing.T) {
 		}
 		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrUnusable) {
 			t.Fatalf("got %v, want ErrUnusable", err)
+		}
+	})
+}
+
+func TestSlowApproval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{
+			Simulator: simulator.Options{Durations: simulator.Durations{Acceptance: 24 * time.Hour}},
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
+		defer cancel()
+		if _, err := clouds.Client.Connect(ctx, clouds.Spec, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("got %v, want a timeout", err)
 		}
 	})
 }

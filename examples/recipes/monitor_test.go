@@ -68,7 +68,7 @@ func TestListAndDeleteOrphans(t *testing.T) {
 func TestCountRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clouds := endpointtest.ForTest(t, nil)
-		fault := simulator.Fault{Kind: simulator.FaultKindRefuse, Method: http.MethodPut, Status: http.StatusTooManyRequests, RetryAfter: 20 * time.Second}
+		fault := simulator.Fault{Kind: simulator.FaultKindRefuse, Method: http.MethodPut, Status: http.StatusTooManyRequests, RetryAfter: 20 * time.Second, Times: 2}
 		if err := clouds.Simulator.InjectFault(fault); err != nil {
 			t.Fatal(err)
 		}
@@ -82,8 +82,8 @@ func TestCountRetries(t *testing.T) {
 				attempts = append(attempts, entry.Time)
 			}
 		}
-		if len(attempts) != 2 || attempts[1].Sub(attempts[0]) < 20*time.Second {
-			t.Errorf("got attempts at %v, want one retry after at least 20 seconds", attempts)
+		if len(attempts) != 3 || attempts[1].Sub(attempts[0]) < 20*time.Second {
+			t.Errorf("got attempts at %v, want two retries, the first after at least 20 seconds", attempts)
 		}
 	})
 }
