@@ -133,9 +133,9 @@ func brokenSituations() map[string]broken {
 		"no endpoint": {simulator.Cluster{}, func(*testing.T, *repaired) {},
 			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create it with Client.Connect", connect), false},
 		"not registered": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.create(t) },
-			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint; Client.Connect does this", connect), false},
+			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint; Client.Connect accepts it", connect), false},
 		"discovered": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.create(t); time.Sleep(time.Hour) },
-			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint; Client.Connect does this", connect), false},
+			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint; Client.Connect accepts it", connect), false},
 		"pending": {simulator.Cluster{}, func(t *testing.T, w *repaired) { accept(t, w); time.Sleep(time.Minute) },
 			one(endpoint.CheckNameActive, "Pending", "wait until it is Active with Endpoint.WaitUntilActive or Client.Connect, which takes about 5 minutes after it is accepted", await(6*time.Minute)), false},
 		"failed": {simulator.Cluster{}, func(t *testing.T, w *repaired) {

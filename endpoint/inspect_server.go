@@ -163,7 +163,7 @@ func (in *inspecting) checkCertificate(s greeted) Check {
 			return failed(name, found+", which is not valid at this time: "+err.Error(), "check the clock of this machine; if it is correct, "+failure.Text(supportTicket(in.group)))
 		}
 		return failed(name, found+", which was not issued by the specified CA: "+err.Error(),
-			`use the "CA cert" file from the cluster's connection dialog as the CA certificate; if the issuer is your own organization, a proxy is intercepting the traffic: exempt `+failure.Text(in.dialled)+" from it")
+			`use the "CA cert" file from the cluster's connection dialog as the CA certificate; if your own organization issued the certificate, configure your proxy to bypass `+failure.Text(in.dialled))
 	}
 	if host := in.here.Host; host != "" && leaf.VerifyHostname(host) != nil {
 		return failed(name, found+", not for "+host,

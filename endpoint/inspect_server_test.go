@@ -64,7 +64,7 @@ func TestInspectServer(t *testing.T) {
 		"another name":        {server: greeter.Dial, names: []string{"*.example.com", "10.0.0.4"}, found: "for *.example.com, 10.0.0.4, not for tidb-", remedy: "private DNS zone record that points that name to 10.0.0.4"},
 		"another name, no CA": {server: greeter.Dial, names: []string{"example.com"}, withoutCA: true, found: "not for tidb-", remedy: "VERIFY_CA"},
 		"many names":          {server: greeter.Dial, names: strings.Fields("a b c d e f g"), found: "for a, b, c, d, e, 2 more, not for", remedy: "support ticket"},
-		"another issuer":      {server: greeter.Dial, otherIssuer: true, found: "which was not issued by the specified CA", remedy: "exempt 10.0.0.4:4000"},
+		"another issuer":      {server: greeter.Dial, otherIssuer: true, found: "which was not issued by the specified CA", remedy: "bypass 10.0.0.4:4000"},
 		"no TLS":              {server: says(string(greeter.Greeting("5.7.0", false))), found: `"5.7.0" does not offer TLS`, remedy: "do not send a password"},
 		"TLS is refused":      {server: says(greeting, "HTTP/1.1 400 Bad Request\r\n\r\n"), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},
 		"TLS is not answered": {server: says(greeting), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},

@@ -134,7 +134,7 @@ func (v *verification) lookAtConnections(ctx context.Context, service *EndpointS
 }
 
 // remedyAccept is the remedy for what nobody has accepted.
-const remedyAccept Advice = "accept the endpoint[; {Client.Connect} does this and any other missing step]"
+const remedyAccept Advice = "accept the endpoint[; {Client.Connect} accepts it and completes the remaining steps]"
 
 // remedyAnew is the remedy for what cannot be repaired. A connection that was Rejected
 // or Disconnected, or whose acceptance FAILED, stays so (assumed).

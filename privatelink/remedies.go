@@ -150,7 +150,7 @@ func remedyByCode(code string) failure.Advice {
 	case "PrivateIPAddressInReservedRange":
 		return "choose a different private IP address; Azure reserves the first four addresses and the last address of every subnet"
 	case "PrivateEndpointIpConfigurationMissingMemberNamesRequiredByFps":
-		return "omit the private IP address; this target requires a separate address for each of its group members"
+		return "let Azure assign the private IP addresses, because the target resource needs more than one"
 	case "PrivateEndpointCannotBeCreatedInSubnetThatHasNetworkPoliciesEnabled":
 		return "set privateEndpointNetworkPolicies to Disabled on the subnet"
 	case "PrivateEndpointCreationNotAllowedAsSubnetIsDelegated":

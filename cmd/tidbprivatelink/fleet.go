@@ -92,7 +92,7 @@ To apply them, pass --update-tags or set "updateTags: true" at the top of the fi
 
 If the file sets "name", the command tags each endpoint it creates with that name. --prune deletes the
 tagged endpoints that the file no longer lists, and --delete deletes all of them. Both show a plan
-and prompt for confirmation. Neither deletes an endpoint that the fleet did not create.
+and prompt for confirmation. Neither deletes an endpoint without the fleet's tags.
 
 A fleet file can list up to 50,000 endpoints and must not exceed 32 MiB. Only the "endpoint" field
 is required. The cluster, node group, subscription, resource group and subnet come from the entry,

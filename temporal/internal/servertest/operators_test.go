@@ -117,9 +117,9 @@ func TestNoKeyIsBlocked(t *testing.T) {
 		})
 	}
 	typo := temporal.NewClient(w.temporal, "fleet", nil)
-	fails(typo, `no worker polls the task queue "fleet"`)
+	fails(typo, `no worker is polling the task queue "fleet"`)
 	w.here()
-	fails(w.fleets, `on the task queue "fleet", which no worker polls, but the client uses "fleets"`)
+	fails(w.fleets, `on the task queue "fleet", which no worker is polling, but the client uses "fleets"`)
 	w.terminate(ctx, key)
 	if status, err := w.fleets.Status(ctx, key); err != nil || status.Ended != "Terminated" {
 		t.Errorf("%+v, %v", status, err)
