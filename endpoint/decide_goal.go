@@ -62,7 +62,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return g.keeps || !now.verdict(Spec{}).targets
 	case action == ActionNone && g.removes:
 		// A stale replica may hide what the run did not delete itself.
-		return !now.Begun.unregister || !now.Begun.remove && !g.registrationOnly
+		return now.Unproven || !now.Begun.unregister || !now.Begun.remove && !g.registrationOnly
 	}
 	return false
 }

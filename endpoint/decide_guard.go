@@ -35,7 +35,8 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	// Without access to the network interface, only the registration shows a dynamic address.
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister
-	if v.described() && !unverified && s.elsewhere.ID == "" {
+	reregistered := s.required != "" && e.Connection.Status.registered() && e.Connection.ID != s.required
+	if v.described() && !unverified && !reregistered && s.elsewhere.ID == "" {
 		return nil
 	}
 	found, _ := describe(v.differences())
@@ -44,6 +45,8 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 		found = "the alias " + e.ServiceID + " may refer to the endpoint service of " + s.elsewhere.NodeGroup.String() + ", where the endpoint is also registered"
 	case s.elsewhere.ID != "":
 		found = "cluster " + s.service.NodeGroup.Cluster + " was not found, and the endpoint is registered with " + s.elsewhere.NodeGroup.String()
+	case reregistered && found == "":
+		found = "the endpoint was registered again after it was last reconciled, so it may belong to somebody else"
 	case unverified && found == "":
 		found = "the IP address of the private endpoint cannot be read, so it cannot be compared with " + spec.PrivateIPAddress
 	case len(v.ofSpec) > 0, s.service.identified() && !s.ServiceGone:

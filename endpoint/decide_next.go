@@ -35,6 +35,9 @@ type outcome struct {
 // and a read.
 func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration, error) {
 	if m.blind() {
+		if m.Action == ActionNone {
+			m.Action = ActionConfirm // the step that ended the run was interrupted, and a failed read ends nothing
+		}
 		return m, m.Trouble.pause(t.confirmAfter, s.at), nil
 	}
 	m.Shown = m.Shown || s.endpoint.ProvisioningState != ""

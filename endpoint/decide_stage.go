@@ -13,6 +13,8 @@ type situation struct {
 	notFound error
 	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
+	// required is the only registration that the endpoint may have when it is deleted; "" for any.
+	required string
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }
@@ -77,10 +79,7 @@ func (s situation) dangling() bool { return s.defect() == defectMissing }
 
 // orphaned reports whether the run has deleted the private endpoint of the listed registration. Any
 // other registration may belong to a successor that Azure does not show yet.
-func (s situation) orphaned() bool {
-	c := s.endpoint.Connection
-	return s.Begun.remove && (c.ID == s.Orphaned || !c.Status.registered())
-}
+func (s situation) orphaned() bool { return s.Begun.remove && s.endpoint.Connection.ID == s.Orphaned }
 
 // requireUsable returns an error if the endpoint is unusable.
 func (s situation) requireUsable(op string) error {

@@ -24,9 +24,10 @@ type DisconnectOptions struct {
 // A registered endpoint is deleted only after TiDB Cloud has confirmed that the API key may change
 // registrations.
 //
-// If the context ends, another call on the same client within an hour continues the work. If its
-// deadline is less than twice ConfirmAfter away, it also continues a confirmation, and can then miss an
-// endpoint that was created between the calls and that Azure does not show yet. Controllers should use [Client.ReconcileDisconnect], which does not block.
+// If the context ends, call Disconnect again. If the deadline of that call is less than twice
+// ConfirmAfter away, it relies on the reads of an earlier call on the same client within the last hour, so
+// that short calls eventually succeed. It can then miss an endpoint that was created between the calls
+// and that Azure does not show yet. Controllers should use [Client.ReconcileDisconnect], which does not block.
 func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions) (err error) {
 	ctx, end := c.startSpan(ctx, "Client.Disconnect")
 	defer end(&err)

@@ -55,10 +55,10 @@ func (r *run) continueRemoval(ctx context.Context) {
 		return
 	}
 	m := earlier.memory
-	m.adjustClock(earlier.stopped, earlier.due, time.Now())
-	r.Refused, r.changes, r.Shown, r.history = m.Refused, m.changes, m.Shown, earlier.history
+	r.Shown, r.history = m.Shown, earlier.history
 	// Earlier reads cannot show what happened between the calls, so a call that has the time confirms again.
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*r.client.confirmAfter() {
-		r.Doubt = m.Doubt
+		m.adjustClock(earlier.stopped, earlier.due, time.Now())
+		r.Doubt, r.Refused, r.changes = m.Doubt, m.Refused, m.changes
 	}
 }

@@ -71,8 +71,8 @@ func (f *fleet) set(spec Spec) *member {
 		return before
 	case before.Removing:
 		s := standing{Owned: before.Owned}
-		if last := before.snapshot(); !before.Cleanup && !errors.Is(before.err, ErrMismatch) {
-			s.TakenBack = &takenBack{Spec: before.spec, Begun: last.onlyRegistered() || before.Deleted != tried{}, Saved: before.decoded}
+		if !before.Cleanup && !errors.Is(before.err, ErrMismatch) {
+			s.TakenBack = &takenBack{Spec: before.spec, Begun: before.mayHaveDeleted() || before.snapshot().onlyRegistered(), Saved: before.decoded}
 		}
 		return f.start(spec, s, before)
 	case sameSpec(before.spec, spec):
@@ -102,6 +102,7 @@ func (f *fleet) remove(m *member) {
 	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
 	if !m.Removing {
 		removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement
+		removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
 	}
 }
 
@@ -131,7 +132,7 @@ func (f *fleet) succeed(spec Spec, s standing, before *member) *member {
 // is known without a read.
 func (m *member) mayKeep(spec Spec) bool {
 	switch last := m.snapshot(); {
-	case m.deleting():
+	case !m.Resting && m.Begun != tried{}:
 		return false
 	case errors.Is(m.err, ErrMismatch):
 		return true // the member has nothing to remove
@@ -142,15 +143,17 @@ func (m *member) mayKeep(spec Spec) bool {
 	case last.ProvisioningState != "":
 		return len(last.fromSpec(spec)) == 0
 	}
-	return sameShape(spec, m.spec)
+	differ := func(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
+	return spec.SubnetID.Equal(m.spec.SubnetID) && !differ(spec.PrivateIPAddress, m.spec.PrivateIPAddress) &&
+		!differ(spec.CustomNetworkInterfaceName, m.spec.CustomNetworkInterfaceName)
 }
 
-// stoppedHalfway reports whether a removal may have deleted one side, and has then seen only the other.
+// stoppedHalfway reports whether a removal may have deleted one side, and has then failed with only the other left.
 func (m *member) stoppedHalfway() bool {
 	last := m.snapshot()
 	onlyRegistration := last.onlyRegistered() || m.Paired.outdated(last)
 	onlyEndpoint := dead(last.ConnectionStatus) && !last.Connection.Status.registered()
-	return (m.Started || m.Resting) && (m.Deleted.remove && onlyRegistration || m.Deleted.unregister && onlyEndpoint)
+	return m.Resting && (m.Deleted.remove && onlyRegistration || m.Deleted.unregister && onlyEndpoint)
 }
 
 // sameShape reports whether two specs agree on what the ownership check compares in Azure.
@@ -233,7 +236,7 @@ func (m *member) updateClaim() {
 	}
 	now := m.situation()
 	if m.Removing {
-		m.Address = cmp.Or(now.endpoint.PrivateIPAddress, m.Address)
+		m.Address, m.Touched = cmp.Or(now.endpoint.PrivateIPAddress, m.Address), m.Touched || m.Deleted != tried{}
 		return
 	}
 	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
@@ -243,8 +246,8 @@ func (m *member) updateClaim() {
 	if m.created && !now.endpoint.Connection.Status.registered() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
-	confirmed := m.Owned.Group == "" || now.endpoint.shows(m.spec)
-	if m.created || confirmed && now.verdict(m.spec).described() {
+	v, first := now.verdict(m.spec), m.Owned.Group == ""
+	if m.created && (first || !v.exists) || v.described() && (first || m.created || now.endpoint.shows(m.spec)) {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
 		m.Owned = m.Owned.succeededBy(claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group})
 	}

@@ -1,7 +1,6 @@
 package endpoint
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,11 +15,15 @@ import (
 // [Client.Reconcile] or an earlier call returned, and reports pauses and errors as Reconcile does.
 //
 // The state records the last 8 endpoints that Reconcile created or adopted. ReconcileDisconnect deletes
-// these first, even if the spec now has another name, subnet or node group, or is invalid. It skips an
-// endpoint that somebody else has replaced. It then deletes the spec's endpoint, unless that was one
-// of them. An error that matches [ErrMismatch] means that the spec does not describe the endpoint,
-// which was left alone. Warnings about skipped endpoints are in that error, or else in the Message of
-// the final result.
+// these first, even if the spec now has another name, subnet or node group, or is invalid. It then
+// deletes the spec's endpoint, unless that was one of them. An error that matches [ErrMismatch] means
+// that the spec does not describe the endpoint, which was left alone.
+//
+// As in Disconnect, an endpoint that the current spec describes is deleted even if somebody else has
+// re-created it. An endpoint of an earlier spec is skipped if its network interface has another name
+// than the recorded one. If that name is a custom one, which a successor can reuse, the endpoint is
+// skipped only if it has another registration than the recorded one. Warnings about skipped endpoints
+// are in the error, or else in the Message of the final result.
 //
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the spec's name changes before the next call, that endpoint is not deleted.
@@ -40,6 +43,9 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	spec = complete(spec)[0]
 	last := c.loadState(options)
 	state := last
+	if state.Removing != spec.fingerprint() {
+		state.Owned, state.Begun = state.pending(), nil
+	}
 	if slices.Contains(state.Removed, spec.key()) {
 		// A call of Reconcile whose result was lost may have created the endpoint again.
 		_, err := c.azure.GetPrivateEndpoint(pipeline.Once(ctx), spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
@@ -59,6 +65,8 @@ type removalState struct {
 	Owned []ownedEndpoint `json:",omitempty"`
 	// Removing is the fingerprint of the spec that the state's run deletes; "" if the run connects.
 	Removing string `json:",omitempty"`
+	// Begun is the spec's endpoint, if it is not in Owned and its deletion has begun.
+	Begun *ownedEndpoint `json:",omitempty"`
 	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
 	Removed []string `json:",omitempty"`
 	Warning string   `json:",omitempty"`
@@ -69,65 +77,12 @@ type removalState struct {
 	HadOwned bool `json:",omitempty"`
 }
 
-// ownedEndpoint is an endpoint that a spec has described.
-type ownedEndpoint struct {
-	Spec         Spec   // only what identifies the endpoint, with the ID of the node group
-	Interface    string `json:",omitempty"` // the name of its network interface
-	Registration string `json:",omitempty"`
-	Default      bool   `json:",omitempty"` // the spec asked for the default node group
-	// Cleanup means that another endpoint has taken the name, so only the registration is left.
-	Cleanup bool `json:",omitempty"`
-}
-
-// maxOwned bounds the size of a state.
-const maxOwned = 8
-
-// claim adds the run's endpoint to a list if the run has created it or its spec describes it.
-func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
-	now := r.situation()
-	if !r.created && !now.verdict(r.spec).described() {
-		return owned
+// pending returns the endpoints that must be deleted even if the spec changes.
+func (s removalState) pending() []ownedEndpoint {
+	if s.Begun == nil {
+		return s.Owned
 	}
-	mine := ownedEndpoint{
-		Spec: Spec{
-			NodeGroup: now.service.NodeGroup, EndpointID: r.spec.EndpointID, SubnetID: r.spec.SubnetID,
-			PrivateIPAddress: r.spec.PrivateIPAddress, CustomNetworkInterfaceName: r.spec.CustomNetworkInterfaceName,
-		},
-		Interface: lastSegment(now.endpoint.NetworkInterfaceID), Default: r.spec.NodeGroup.ID == "",
-	}
-	if now.endpoint.Connection.Status.registered() {
-		mine.Registration = now.endpoint.Connection.ID
-	}
-	list := []ownedEndpoint{mine}
-	for _, other := range owned {
-		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
-		// A creation with an unknown outcome does not prove that the earlier endpoint is gone.
-		unproven := now.endpoint.ProvisioningState == "" && !sameShape(other.Spec, mine.Spec)
-		switch {
-		case !same || unproven:
-			list = append(list, other)
-		case !r.created && !now.endpoint.shows(r.spec):
-			return owned
-		case !r.created:
-			list[0].Registration = cmp.Or(mine.Registration, other.Registration)
-		}
-	}
-	return list[:min(len(list), maxOwned)]
-}
-
-// target returns the spec that deletes the endpoint. If the current spec no longer refers to the
-// endpoint, somebody else may have reused the name, which the network interface reveals.
-func (o ownedEndpoint) target(current Spec) Spec {
-	spec := o.Spec
-	if current.key() != spec.key() || !current.sameGroup(spec.NodeGroup) || !sameShape(current, spec) {
-		spec.CustomNetworkInterfaceName = cmp.Or(spec.CustomNetworkInterfaceName, o.Interface)
-	}
-	return spec
-}
-
-// atGroupOf reports whether the endpoint is known to be at the node group of a spec.
-func (o ownedEndpoint) atGroupOf(spec Spec) bool {
-	return spec.sameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
+	return append([]ownedEndpoint{*s.Begun}, s.Owned...)
 }
 
 // warn adds a warning to the final result.
@@ -164,14 +119,20 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	if err != nil {
 		return state, true, err
 	}
-	if run.owned = owned; owned != nil && owned.Cleanup {
-		run.goal = cleaningUp()
+	if run.owned = owned; owned != nil {
+		if run.required = owned.requiredRegistration(spec); owned.Cleanup {
+			run.goal = cleaningUp()
+		}
 	}
 	if state.Removing != target.fingerprint() {
 		state = state.restart(target)
 		state.Removing, state.Memory.Shown = target.fingerprint(), owned != nil && owned.Interface != ""
 	}
 	state, err = run.reconcile(ctx, state, stateless)
+	if owned == nil && state.Begun == nil && run.endpoint != nil && run.Deleted != (tried{}) {
+		begun := run.record()
+		state.Begun = &begun
+	}
 	switch {
 	case err == nil && state.Result.Action == ActionNone:
 		if run.hidden {
@@ -202,7 +163,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	if owned != nil {
 		state.Owned, state.HadOwned = state.Owned[1:], true
 	}
-	state.Removing, state.Memory, state.Err = "", memory{}, nil
+	state.Removing, state.Begun, state.Memory, state.Err = "", nil, memory{}, nil
 	state.Result.Action, state.Result.Message = ActionNone, state.Warning
 	return state, false, nil
 }
@@ -220,7 +181,7 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	case v.described() && mine && r.endpoint.succeedsRegistered():
 		owned.Interface = lastSegment(now.endpoint.NetworkInterfaceID) // Reconcile re-created it, and that result was lost
 		return true
-	case v.described():
+	case v.described(), now.ServiceGone && len(v.ofSpec) == 0:
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it was re-created since it was last reconciled; if nobody needs it, delete it")
 	}
 	if registration.Status.registered() && !v.targets || mine && v.defect == defectOutdated {

@@ -320,9 +320,8 @@ func (r *run) beginDelete(ctx context.Context) error {
 	if r.Paired.Registration != now.Connection.ID {
 		r.pair(pair(now))
 	}
-	if r.Orphaned = ""; now.Connection.Status.registered() {
-		r.Orphaned = now.Connection.ID
-	}
+	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
+	r.Orphaned, r.Unproven = now.Connection.ID, pending || !now.Connection.Status.registered()
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)

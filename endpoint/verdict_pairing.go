@@ -22,6 +22,13 @@ func pair(e EndpointSnapshot) pairing {
 	return pairing{Registration: e.Connection.ID, Interface: e.NetworkInterfaceID}
 }
 
+// uniqueInterface reports whether a network interface has a name that Azure generated, which contains
+// a GUID (recorded). A re-created endpoint can have the same custom name as its predecessor.
+func uniqueInterface(id string) bool {
+	_, guid, _ := strings.Cut(lastSegment(id), ".nic.")
+	return len(guid) >= len("00000000-0000-0000-0000-000000000000")
+}
+
 // successorName names the Azure connection of an endpoint that replaces a registration's missing
 // endpoint. Any process can then tell from Azure alone that the registration is outdated.
 func successorName(registration string) string { return "after-" + registration }

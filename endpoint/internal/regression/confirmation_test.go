@@ -133,3 +133,96 @@ func TestDisconnectConfirmsAgainIfItHasTime(t *testing.T) {
 		}
 	})
 }
+
+// Azure accepts the deletion of a rejected endpoint and then fails it. One read misses the endpoint.
+func TestFailedDeletionAndOneMissedRead(t *testing.T) {
+	for name, finish := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"saved": finishSaved, "finalizer": nil} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			finishSaved(t, w.Client, fleet)
+			check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Later: true}))
+			if finish == nil {
+				_, state := w.callUntil((*endpoint.Client).ReconcileDisconnect, w.Spec, "", endpoint.ActionDeleteEndpoint)
+				time.Sleep(time.Minute)
+				w.missOnce(w.Spec)
+				result, err := w.finalized(w.Spec, state)
+				if time.Sleep(time.Hour); err == nil && result.Message == "" && w.remains() != "" {
+					t.Errorf("ReconcileDisconnect succeeds without a warning, and this remains: %s", w.remains())
+				}
+				return
+			}
+			fleet.Remove(w.Spec.EndpointID)
+			for w.deletions() < 2 {
+				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+			}
+			w.missOnce(w.Spec)
+			finish(t, w.Client, fleet)
+			if time.Sleep(time.Hour); fleet.Len() == 0 && w.remains() != "" {
+				t.Errorf("the member has left the fleet without an error, and this remains: %s", w.remains())
+			}
+		})
+	}
+}
+
+// An endpoint is removed right after its creation, while reads lag by less than ConfirmAfter. Azure
+// accepts the deletion, which then fails. The removal does not report success.
+func TestFailedDeletionWhileReadsLag(t *testing.T) {
+	for _, how := range []string{"finalizer", "fleet", "Disconnect"} {
+		bubble(t, how, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			created, deleted := time.Now(), false
+			_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionAccept)
+			check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no"))
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				deleted = deleted || r.Method == http.MethodDelete
+				if deleted && readsEndpoint(r, w.Spec) && time.Since(created) < 115*time.Second { // a lagging replica responds
+					return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+				}
+				return w.Simulator.Do(r)
+			})
+			var result endpoint.Reconciliation
+			var err error
+			switch how {
+			case "finalizer":
+				for result.State = state; err == nil && result.Action != endpoint.ActionNone; time.Sleep(result.After) {
+					result, err = client.ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: result.State})
+				}
+			case "fleet":
+				fleet := fleetOf(t, w.Spec)
+				fleet.Remove(w.Spec.ID())
+				finishSaved(t, client, fleet)
+				member, _ := fleet.Member(w.Spec.ID())
+				err = member.Err
+			default:
+				err = client.Disconnect(t.Context(), w.Spec, nil)
+			}
+			w.wantNothingSilentlyLeft(result, err)
+		})
+	}
+}
+
+// A Disconnect is interrupted after both deletions. Later another process creates the endpoint again.
+// The next Disconnect has no deadline, and Azure's reads lag by a minute.
+func TestContinuedDisconnectFindsANewEndpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
+		defer cancel()
+		if err := w.Client.Disconnect(ctx, w.Spec, nil); err == nil || w.deletions() != 2 {
+			t.Fatalf("%d deletions and the error %v, want 2 and an interruption", w.deletions(), err)
+		}
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: time.Minute, Steady: true}))
+		time.Sleep(20 * time.Minute)
+		w.startCreating(w.Spec)
+		time.Sleep(30 * time.Second)
+		start := time.Now()
+		err := w.Client.Disconnect(t.Context(), w.Spec, nil)
+		took := time.Since(start)
+		if time.Sleep(time.Hour); err == nil && w.remains() != "" {
+			t.Errorf("Disconnect succeeds after %v, and this remains: %s", took, w.remains())
+		}
+	})
+}

@@ -2,10 +2,12 @@ package regression
 
 import (
 	"fmt"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -110,4 +112,94 @@ func TestRemoveCleansUpAtBothClusters(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A removal's first read misses the endpoint. Nothing is deleted, and Set cancels the removal.
+func TestCanceledRemovalAfterOneStaleRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		mine := fleet.Members()[0].Endpoint
+		fleet.Remove(w.Spec.EndpointID)
+		w.missOnce(w.Spec)
+		if stepOnce(t, w.Client, fleet); w.deletions() != 0 {
+			t.Fatal("a deletion has begun")
+		}
+		check(t, fleet.Set(w.Spec))
+		if finishSaved(t, w.Client, fleet); !w.works(mine) {
+			t.Errorf("the working endpoint was deleted (%d deletions), although its removal was canceled before any deletion", w.deletions())
+		}
+	})
+}
+
+// Remove and Set come before any step. The new spec also names the address that the endpoint has.
+func TestCanceledRemovalWithASpecThatDescribesTheEndpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		mine, pinned := w.connect(w.Spec), w.Spec
+		pinned.PrivateIPAddress = mine.PrivateIPAddress
+		fleet := fleetOf(t, w.Spec)
+		fleet.Remove(w.Spec.EndpointID)
+		check(t, fleet.Set(pinned))
+		if finishSaved(t, w.Client, fleet); !w.works(mine) {
+			t.Errorf("the working endpoint was deleted (%d deletions), although the later spec describes it", w.deletions())
+		}
+	})
+}
+
+// The reply to the deletion is lost, the next read is 30 seconds old, and the retry is throttled.
+func TestLostDeletionSurvivesAStaleRead(t *testing.T) {
+	start := func(t *testing.T) (testbed, *endpoint.Fleet) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 30 * time.Second, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindLoseReply}))
+		fleet.Remove(w.Spec.EndpointID)
+		time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, Code: "TooManyRequests", RetryAfter: 10 * time.Second}))
+		stepOnce(t, w.Client, fleet)
+		return w, fleet
+	}
+	bubble(t, "Release", func(t *testing.T) {
+		w, fleet := start(t)
+		released := fleet.Release(w.Spec.EndpointID)
+		finishSaved(t, w.Client, fleet)
+		if time.Sleep(time.Hour); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 && w.registrations() > 0 {
+			t.Errorf("Release returned %d after the fleet had deleted the endpoint, and this remains: %s", released, w.remains())
+		}
+	})
+	bubble(t, "Set", func(t *testing.T) {
+		w, fleet := start(t)
+		check(t, fleet.Set(w.Spec))
+		finishSaved(t, w.Client, fleet)
+		time.Sleep(time.Hour)
+		if m := fleet.Members()[0]; m.Err == nil && !w.works(m.Endpoint) {
+			t.Errorf("ready is %v without an error, but the fleet has deleted the endpoint, and this remains: %s", m.Ready, w.remains())
+		}
+	})
+}
+
+// A lost step has deleted the endpoint. The restarted process calls Set, Remove and Set before it resumes.
+func TestSecondCancellationRemembersALostStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 30 * time.Second, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		fleet.Remove(w.Spec.EndpointID)
+		w.loseStep(fleet)
+		check(t, fleet.Set(w.Spec))
+		fleet.Remove(w.Spec.EndpointID)
+		check(t, fleet.Set(w.Spec))
+		w.resume(fleet)
+		finishSaved(t, w.Client, fleet)
+		time.Sleep(time.Hour)
+		if m := fleet.Members()[0]; m.Err == nil && !w.works(m.Endpoint) {
+			t.Errorf("ready is %v without an error, but the fleet has deleted the endpoint, and this remains: %s", m.Ready, w.remains())
+		}
+	})
 }

@@ -2,6 +2,8 @@ package regression
 
 import (
 	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -148,6 +150,64 @@ func TestDisconnectAfterANewRegistrationWhileTiDBCloudLags(t *testing.T) {
 		time.Sleep(time.Hour)
 		if now := w.stateOf(registration); err == nil && now != "" {
 			t.Errorf("Disconnect succeeds, but an hour later registration %s is still %s", registration, now)
+		}
+	})
+}
+
+// A removal has deleted an unregistered endpoint, and then its process is down for 20 minutes. A neighbor
+// uses the name in another subnet. TiDB Cloud discovers that endpoint before Azure's reads show it.
+func TestRemovalSparesADiscoveredNeighbor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		fleet, theirs := fleetOf(t, w.Spec), w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		w.stepUntilCreating(fleet)
+		time.Sleep(25 * time.Second)
+		fleet.Remove(w.Spec.EndpointID)
+		time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		stepOnce(t, w.Client, fleet)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 75 * time.Second, Steady: true}))
+		time.Sleep(20 * time.Minute)
+		w.startCreating(theirs)
+		time.Sleep(55 * time.Second)
+		finishSaved(t, w.Client, fleet)
+		if status := w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus; status != "Pending" {
+			t.Errorf("the removal has left the neighbor's endpoint %s", status)
+		}
+	})
+}
+
+// The controller has a static address and may not read network interfaces. While it is down, somebody
+// re-creates and registers the endpoint with the same interface name and another address.
+func TestReconcileSparesASuccessorWithAnotherAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		narrow := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if strings.Contains(r.URL.Path, "/networkInterfaces") {
+				return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"denied"}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		spec := w.Spec
+		spec.CustomNetworkInterfaceName = "orders-nic"
+		other := spec
+		spec.PrivateIPAddress, spec.MaxReplacements = "10.0.0.99", 1
+		var result endpoint.Reconciliation
+		var err error
+		for result.Action != endpoint.ActionAccept {
+			result, err = narrow.Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: result.State})
+			check(t, err)
+			time.Sleep(result.After)
+		}
+		check(t, w.process().Disconnect(t.Context(), spec, nil))
+		time.Sleep(time.Hour)
+		theirs := w.connect(other)
+		for err == nil && result.Action != endpoint.ActionNone {
+			result, err = narrow.Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: result.State})
+			time.Sleep(result.After)
+		}
+		if !w.works(theirs) {
+			t.Errorf("Reconcile for %s has deleted the working endpoint at %s, and returns %v", spec.PrivateIPAddress, theirs.PrivateIPAddress, err)
 		}
 	})
 }

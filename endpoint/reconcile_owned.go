@@ -1,0 +1,95 @@
+package endpoint
+
+import "cmp"
+
+// ownedEndpoint is Reconcile's record of an endpoint that a spec has described.
+type ownedEndpoint struct {
+	Spec         Spec   // only what identifies the endpoint, with the ID of the node group
+	Interface    string `json:",omitempty"` // the name of its network interface
+	Registration string `json:",omitempty"`
+	Default      bool   `json:",omitempty"` // the spec asked for the default node group
+	// Cleanup means that another endpoint has taken the name, so only the registration is left.
+	Cleanup bool `json:",omitempty"`
+}
+
+// maxOwned bounds the size of a state.
+const maxOwned = 8
+
+// record returns the record of the run's endpoint. It takes the interface and the registration from
+// the last read, unless that read shows somebody else's endpoint.
+func (r *run) record() ownedEndpoint {
+	now := r.situation()
+	record := ownedEndpoint{
+		Spec: Spec{
+			NodeGroup: now.service.NodeGroup, EndpointID: r.spec.EndpointID, SubnetID: r.spec.SubnetID,
+			PrivateIPAddress: r.spec.PrivateIPAddress, CustomNetworkInterfaceName: r.spec.CustomNetworkInterfaceName,
+		},
+		Default: r.spec.NodeGroup.ID == "",
+	}
+	if len(now.verdict(r.spec).differences()) > 0 {
+		return record
+	}
+	record.Interface = lastSegment(now.endpoint.NetworkInterfaceID)
+	if now.endpoint.Connection.Status.registered() {
+		record.Registration = now.endpoint.Connection.ID
+	}
+	return record
+}
+
+// claim adds the run's endpoint to a list if the run may have created it or its spec describes it.
+func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
+	now := r.situation()
+	v := now.verdict(r.spec)
+	if !r.created && !v.described() {
+		return owned
+	}
+	list := []ownedEndpoint{r.record()}
+	for _, other := range owned {
+		mine := &list[0]
+		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
+		// A creation with an unknown outcome does not prove that the earlier endpoint is gone.
+		unproven := !v.described() && !sameShape(other.Spec, mine.Spec)
+		switch {
+		case !same || unproven:
+			list = append(list, other)
+		case r.created:
+		case !now.endpoint.shows(r.spec):
+			return owned
+		case r.Begun.create && !v.ready && other.Interface != "" && other.Interface != mine.Interface:
+			return owned // a stale read may show the predecessor of the endpoint that the run created
+		default:
+			mine.Registration = cmp.Or(mine.Registration, other.Registration)
+		}
+	}
+	return list[:min(len(list), maxOwned)]
+}
+
+// former reports whether the current spec no longer refers to the endpoint. Somebody else may then
+// have reused its name.
+func (o ownedEndpoint) former(current Spec) bool {
+	return current.key() != o.Spec.key() || !o.atGroupOf(current) || !sameShape(current, o.Spec)
+}
+
+// target returns the spec that deletes the endpoint. For a former endpoint, the spec also requires
+// the recorded network interface.
+func (o ownedEndpoint) target(current Spec) Spec {
+	spec := o.Spec
+	if o.former(current) {
+		spec.CustomNetworkInterfaceName = cmp.Or(spec.CustomNetworkInterfaceName, o.Interface)
+	}
+	return spec
+}
+
+// requiredRegistration returns the only registration that the endpoint may have when it is deleted, or
+// "" for any. It identifies a former endpoint whose interface has a name that a successor can reuse.
+func (o ownedEndpoint) requiredRegistration(current Spec) string {
+	if !o.former(current) || uniqueInterface(o.Interface) {
+		return ""
+	}
+	return o.Registration
+}
+
+// atGroupOf reports whether the endpoint is known to be at the node group of a spec.
+func (o ownedEndpoint) atGroupOf(spec Spec) bool {
+	return spec.sameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
+}
