@@ -63,7 +63,7 @@ endpoints of deleted clusters. With "-o name", only endpoints that are safe to d
 Without --subscription, the audit covers your default subscription and every other subscription in
 which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 		examples: []string{
-			"# Audit the endpoints of all clusters in one subscription", `audit --subscription "$SUBSCRIPTION_ID"`,
+			"# Audit the endpoints of all clusters in one subscription", `audit --all-clusters --subscription "$SUBSCRIPTION_ID"`,
 			"# Try it on the simulator, without an account", "audit --simulator",
 		},
 		flags: func(flags *pflag.FlagSet) {
