@@ -96,7 +96,8 @@ and prompt for confirmation. Neither deletes an endpoint without the fleet's tag
 
 A fleet file can list up to 50,000 endpoints and must not exceed 32 MiB. Only the "endpoint" field
 is required. The cluster, node group, subscription, resource group and subnet come from the entry,
-then from "defaults", then from the flags, environment variables and profile. For example:
+then from "defaults", then from the flags, environment variables and profile. A flag that
+contradicts "defaults" is an error. This is an example of a fleet file:
 
 ` + strings.TrimSuffix("  "+strings.ReplaceAll(fleetExample, "\n", "\n  "), "\n  "),
 		also: []string{"apply", "prune"},
