@@ -178,7 +178,7 @@ func (e *entity) reason() string {
 	case e.Last.Step.Working == 0:
 		return "until the next drift check"
 	}
-	return "until the next poll of the endpoints in progress"
+	return "until the next status check of the pending endpoints"
 }
 
 // maxSummary is below the 400 bytes that Temporal allows for a summary (documented).

@@ -70,7 +70,7 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 			flags.StringArrayVar(&subscriptions, "subscription", nil, "`ID` of an Azure subscription to audit (repeatable, default $"+envSubscription+")")
 			flags.StringArrayVar(&clusters, "cluster", nil, "ID or name of a `cluster` to audit (repeatable, default $"+envCluster+", or all clusters on Azure)")
 			flags.BoolVarP(&all, "all-clusters", "A", false, "Audit all clusters on Azure, even if a default cluster is set")
-			flags.DurationVar(&interval, "interval", time.Minute, "Wait this `duration` and check again before reporting an endpoint as safe to delete. A negative value skips the second check.")
+			flags.DurationVar(&interval, "interval", time.Minute, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
 		},
 		check: func() error {
 			if all && len(clusters) > 0 {

@@ -67,7 +67,7 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 		}
 		why := "To include it, add another --subscription flag"
 		if len(subscriptions) == 0 {
-			why = "Your Azure credential cannot list its private endpoints"
+			why = "Your Azure credential cannot list the private endpoints in this subscription"
 		}
 		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %s. %s.", subscription, counted(others[subscription], "endpoint"), why))
 	}

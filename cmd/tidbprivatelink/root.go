@@ -53,7 +53,7 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 	flags.VarP(&a.output, "output", "o", "Output `format`: "+strings.Join(formats(), ", "))
 	flags.BoolVar(&a.wide, "wide", false, "Do not shorten IDs and names to fit the terminal")
 	flags.StringVar(&a.profile, "profile", "", "Use the defaults saved in this `profile` (default $"+envProfile+")")
-	flags.DurationVar(&a.timeout, "timeout", defaultTimeout, "Stop after this `duration`, such as 90s or 10m, or 0 for no timeout")
+	flags.DurationVar(&a.timeout, "timeout", defaultTimeout, "Maximum `duration` of the command, such as 90s or 10m (0 means no timeout)")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "Do not print progress or hints")
 	flags.BoolVar(&a.debug, "debug", false, "Log each HTTP request to stderr, without credentials or bodies")
 	flags.Var(&a.simulator, "simulator", "Use the built-in simulator instead of the real clouds, optionally with a state `file`")
