@@ -117,7 +117,7 @@ func (a *auditing) secondLook(ctx context.Context, i int) Finding {
 	first, finding := a.found[i], a.findings[i]
 	second, err := a.reread(ctx, first)
 	if err != nil {
-		finding.SafeToDelete, finding.Advice = nil, lookAgain+". It could not be read again: "+failure.Text(failure.Plainly(asError("audit", first.id, err)))
+		finding.SafeToDelete, finding.Advice = nil, lookAgain+". The second read of the endpoint failed: "+failure.Text(failure.Plainly(asError("audit", first.id, err)))
 		return finding
 	}
 	a.found[i] = second

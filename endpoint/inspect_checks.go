@@ -194,7 +194,7 @@ func (in *inspecting) checkReachable() Check {
 		return failed(name, in.dialled+" does not respond",
 			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes, the network security groups of both subnets, and whether the cluster is paused")
 	case errors.Is(in.dialErr, syscall.ENETUNREACH), errors.Is(in.dialErr, syscall.EHOSTUNREACH):
-		return failed(name, in.dialled+" has no route from this machine",
+		return failed(name, in.dialled+" is unreachable from this machine (no route)",
 			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes")
 	}
 	return failed(name, in.dialled+": "+in.dialErr.Error(), "check the routes and network security groups between this machine and the endpoint")

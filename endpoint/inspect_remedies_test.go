@@ -213,7 +213,7 @@ func brokenSituations() map[string]broken {
 			check(t, err)
 			_, err = poller.PollUntilDone(t.Context(), nil)
 			check(t, err)
-		}, one(endpoint.CheckNameRegion, "the endpoint is in japaneast, but the cluster is in eastus2", "its current subnet or none, then create it again with Client.Connect in a virtual network in eastus2", func(t *testing.T, w *repaired) {
+		}, one(endpoint.CheckNameRegion, "the endpoint is in japaneast, but the cluster is in eastus2", "its current subnet or omit the subnet), then create it again with Client.Connect in a virtual network in eastus2", func(t *testing.T, w *repaired) {
 			check(t, w.client.Disconnect(t.Context(), w.names(), nil))
 			connect(t, w)
 		}), false},

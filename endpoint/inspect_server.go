@@ -133,9 +133,9 @@ func (in *inspecting) checkServer() Check {
 	case s.foreign != nil:
 		return failed(name, fmt.Sprintf("%s responds with %q, which is not a MySQL greeting", in.dialled, s.foreign), remedyOther)
 	case s.version == "" && timedOut:
-		return failed(name, in.dialled+" accepts connections, but sends no MySQL greeting", remedyOther+"; otherwise check in the TiDB Cloud console whether the cluster is overloaded")
+		return failed(name, in.dialled+" accepts connections, but sends no MySQL greeting", remedyOther+"; if not, check in the TiDB Cloud console whether the cluster is overloaded")
 	case s.version == "":
-		return failed(name, in.dialled+" accepts connections and closes them without a greeting", "check in the TiDB Cloud console whether the cluster is restarting; otherwise "+remedyOther)
+		return failed(name, in.dialled+" accepts connections and closes them without a greeting", "check in the TiDB Cloud console whether the cluster is restarting; if it is not, "+remedyOther)
 	case s.err == nil:
 		return failed(name, fmt.Sprintf("the server %q does not offer TLS", s.version), "do not send a password to this server, because TiDB Cloud does offer TLS; "+remedyOther)
 	}

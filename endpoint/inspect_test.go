@@ -151,7 +151,7 @@ func TestInspectFromAMachine(t *testing.T) {
 		"another spelling":      {machine{addresses: []string{"::ffff:10.0.0.4", "10.0.0.4"}}, expected{}, "reaches the endpoint: yes"},
 		"refused":               {machine{addresses: []string{"10.0.0.4"}, dialErr: &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}}, reachable, "10.0.0.4:4000 refuses connections; check in the TiDB Cloud console that the cluster is running"},
 		"timed out":             {machine{addresses: []string{"10.0.0.4"}, dialErr: &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded}}, reachable, "network security groups"},
-		"no route":              {machine{addresses: []string{"10.0.0.4"}, dialErr: &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ENETUNREACH)}}, reachable, "has no route from this machine"},
+		"no route":              {machine{addresses: []string{"10.0.0.4"}, dialErr: &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ENETUNREACH)}}, reachable, "is unreachable from this machine (no route)"},
 		"anything else":         {machine{addresses: []string{"10.0.0.4"}, dialErr: errors.New("no more files")}, reachable, "no more files; check the routes"},
 		"neither ever answers":  {machine{slow: true}, expected{endpoint.CheckNameHostName: failed, endpoint.CheckNameReachable: failed}, "in the endpoint's virtual network"},
 		"outside, unresolvable": {machine{lookupErr: &net.DNSError{IsNotFound: true}, dialErr: context.DeadlineExceeded}, expected{endpoint.CheckNameHostName: failed, endpoint.CheckNameReachable: failed}, "does not respond"},

@@ -136,7 +136,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	switch {
 	case err == nil && state.Result.Action == ActionNone:
 		if run.hidden {
-			state.warn("Azure denies access to " + run.resource() + ", which was treated as deleted; if its resource group still exists, delete the private endpoint there")
+			state.warn("Azure denies access to " + run.resource() + ", so the endpoint was assumed to be deleted; if its resource group still exists, delete the private endpoint there")
 		}
 		switch {
 		case owned != nil && owned.Cleanup:

@@ -34,7 +34,7 @@ func (v *verification) checkProvisioned() Check {
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateSucceeded:
 		return passed(name, state)
 	case v.verdict.ready:
-		return passed(name, "the last operation on the private endpoint is "+state+", which does not affect its connection")
+		return passed(name, "the status of the last operation on the private endpoint is "+state+", which does not affect its connection")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateFailed, v.azure.ProvisioningState == privatelink.ProvisioningStateCanceled:
 		return failed(name, state, "repeat the creation request to repair the private endpoint[; {Client.Connect} does this]")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateDeleting && v.listed():
@@ -78,7 +78,7 @@ func (v *verification) checkRegion() Check {
 		return passed(name, v.azure.Location)
 	}
 	return failed(name, "the endpoint is in "+v.azure.Location+", but the cluster is in "+v.service.Region,
-		"delete the endpoint from both clouds[ with {Client.Disconnect}], specifying its current subnet or none, then create it again[ with {Client.Connect}] in a virtual network in "+failure.Text(v.service.Region))
+		"delete the endpoint from both clouds[ with {Client.Disconnect}] (specify its current subnet or omit the subnet), then create it again[ with {Client.Connect}] in a virtual network in "+failure.Text(v.service.Region))
 }
 
 func (v *verification) checkAddress() Check {

@@ -110,7 +110,7 @@ func remedyForSignIn(codes []int) failure.Advice {
 		case 700027:
 			return "check that the client certificate has not expired and has been uploaded to the app registration"
 		case 70021, 700211, 700212, 700213:
-			return "add a federated credential to the identity that matches the issuer, subject and audience of the workload's token"
+			return "configure the identity with a federated credential that matches the issuer, subject and audience of the workload's token"
 		case 700024:
 			return "get a new federated token or client assertion, and check this machine's clock"
 		case 50076, 50078, 50079:

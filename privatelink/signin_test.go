@@ -73,7 +73,7 @@ func TestSignInFailures(t *testing.T) {
 		"wrong secret":         {returning(401, `{"error":"invalid_client","error_codes":[7000215]}`), privatelink.ErrAuthentication, "not the secret's ID"},
 		"unknown client":       {returning(400, `{"error":"unauthorized_client","error_codes":[700016]}`), privatelink.ErrAuthentication, "client ID"},
 		"no service principal": {returning(401, `{"error":"invalid_client","error_codes":[7000229]}`), privatelink.ErrAuthentication, "service principal in that tenant"},
-		"wrong subject":        {returning(400, `{"error":"invalid_client","error_codes":[700213]}`), privatelink.ErrAuthentication, "add a federated credential"},
+		"wrong subject":        {returning(400, `{"error":"invalid_client","error_codes":[700213]}`), privatelink.ErrAuthentication, "with a federated credential"},
 		"expired assertion":    {returning(400, `{"error":"invalid_client","error_codes":[1,700024]}`), privatelink.ErrAuthentication, "get a new federated token"},
 		"blocked":              {returning(400, `{"error":"invalid_grant","error_codes":[53003]}`), privatelink.ErrAuthentication, "Conditional Access"},
 		"outage":               {returning(503, ""), privatelink.ErrTemporary, "Entra ID is unavailable"},

@@ -59,7 +59,7 @@ func (c *Client) BeginUpdatePrivateEndpointTags(ctx context.Context, id PrivateE
 		resp, err := c.overlay(ctx, id, func(stored object) ([]byte, error) {
 			if !options.matches(stored) {
 				return nil, &Error{
-					Op: op, Origin: failure.OriginAzure, Resource: id.String(), Found: "the endpoint now has another subnet or network interface",
+					Op: op, Origin: failure.OriginAzure, Resource: id.String(), Found: "the endpoint now has a different subnet or network interface",
 					Remedy: remedyConflict, Err: failure.Mark(ErrTemporary, ErrConflict),
 				}
 			}

@@ -101,7 +101,7 @@ func (a *activities) client(ctx context.Context, key string) (*endpoint.Client, 
 		return nil, credentialsError(key, err.Error())
 	}
 	if client == nil {
-		return nil, credentialsError(key, "Resolve returned a nil client; configure the key on this worker")
+		return nil, credentialsError(key, "Resolve returned a nil client; configure this worker's Resolve function to return a client for the key")
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -130,7 +130,7 @@ func (a *activities) step(ctx context.Context, in stepInput) (stepOutput, error)
 	}
 	began := time.Now()
 	if began.Sub(asked) >= in.Config.HeartbeatTimeout { // another attempt may have the step by now
-		return stepOutput{}, credentialsError(in.Config.Key, "Resolve took longer than Config.HeartbeatTimeout; the retry uses the client that it returned")
+		return stepOutput{}, credentialsError(in.Config.Key, "Resolve took longer than Config.HeartbeatTimeout; the next attempt will use the client that Resolve returned")
 	}
 	working, done := alive(ctx, in.Config.HeartbeatTimeout/3)
 	step, err := client.StepFleet(working, fleet, &endpoint.StepFleetOptions{

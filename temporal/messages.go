@@ -83,7 +83,7 @@ func (e *entity) listen(ctx workflow.Context) error {
 				})
 			}
 			return nil
-		}, Description: "Pauses the fleet (true) or resumes it (false). Pausing returns when no step is running."}),
+		}, Description: "Pauses the fleet (true) or resumes it (false). A pause request returns once no step is running."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateLookNow, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Look: ids, LookAll: len(ids) == 0})
 			return nil
@@ -179,7 +179,7 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 	for _, m := range fleet.Members() {
 		if m.Removing && released[key(m.Spec.EndpointID)] {
 			return &endpoint.Error{
-				Op: "release endpoint", Resource: m.Spec.EndpointID.String(), Found: "it is being deleted, so no endpoint was released",
+				Op: "release endpoint", Resource: m.Spec.EndpointID.String(), Found: "this endpoint is being deleted, so none of the endpoints were released",
 				Remedy: "wait until Members no longer reports it as Removing, then call Release again", Err: endpoint.ErrInvalidArgument,
 			}
 		}

@@ -48,7 +48,7 @@ func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
 	}
 	if len(known) > maxMembers {
 		return tooLarge("set specs", fmt.Sprintf("the fleet would have %d endpoints", len(known)),
-			fmt.Sprintf("use another API key for endpoints beyond %d", maxMembers))
+			fmt.Sprintf("use another API key for the endpoints that exceed the limit of %d", maxMembers))
 	}
 	size := len(e.Fleet) + states*stateSize
 	for _, all := range []changes{e.taken, e.Changes.with(change{Set: specs})} {

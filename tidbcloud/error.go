@@ -184,7 +184,7 @@ func newError(op call, err error) *Error {
 			e.Remedy = remedyMayExist
 		}
 	case errors.As(err, &limited):
-		e.Remedy = "try again after that time"
+		e.Remedy = "try again after the rate limit resets"
 	case errors.As(err, &tooLarge) && !op.creates:
 		failure.Advise(e, remedyNotTheAPI)
 	case errors.Is(err, errNotSent) && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded):

@@ -31,7 +31,7 @@ is "~/.config" on Linux. You can edit the file, and comments in it are preserved
 	group.AddCommand(
 		a.local(&cobra.Command{
 			Use: "set SETTING VALUE", Short: "Save a default value", Args: cobra.ExactArgs(2), ValidArgs: settings(),
-			Long: "Save a default value for the flag with the same name. The settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\". An empty value removes the setting.", Example: exampleText([]string{"config set subnet vnet/default"}),
+			Long: "Save a default value for the flag named SETTING. The settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\". An empty value removes the setting.", Example: exampleText([]string{"config set subnet vnet/default"}),
 		}, func(args []string) error {
 			if err := checkSetting(args[0]); err != nil {
 				return err

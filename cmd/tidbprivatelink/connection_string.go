@@ -83,7 +83,7 @@ because command-line arguments are visible in the process list.`,
 		examples: []string{
 			"# Print a DSN for the Go MySQL driver", "connection-string orders --cluster prod --format go --user app",
 			"# Try it on the simulator, without an account", "connection-string connected --simulator",
-			"# Choose the user and database on the simulator", "connection-string connected --simulator --format go --user app --database shop",
+			"# Specify the user and database, using the simulator", "connection-string connected --simulator --format go --user app --database shop",
 		},
 		flags:   f.register,
 		check:   f.check,

@@ -30,9 +30,9 @@ func (a *app) disconnect() *cobra.Command {
 database connections that use the endpoint.
 
 The command deletes the Azure private endpoint first, then the registration, and waits until both
-are gone. If Azure denies the deletion, nothing is deleted. The exception is a Rejected or
-Disconnected endpoint, which is unregistered first. The command is idempotent, so you can run it
-again after an interruption.
+are gone. If Azure denies the deletion, nothing is deleted. If the endpoint is Rejected or
+Disconnected, however, its registration is deleted first. The command is idempotent, so you can run
+it again after an interruption.
 
 To delete an endpoint of a deleted cluster, pass that cluster's ID with --cluster.
 

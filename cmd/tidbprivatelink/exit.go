@@ -39,7 +39,7 @@ func exits() []exit {
 
 var (
 	// errPending: the output holds findings, or actions that are left to do.
-	errPending = errors.New("findings or changes are pending")
+	errPending = errors.New("there are findings or pending changes")
 	// errTimedOut and errInterrupted are the causes with which a context ends.
 	errTimedOut    = errors.New("timed out")
 	errInterrupted = errors.New("interrupted")

@@ -88,7 +88,7 @@ func (a *app) fleet() *cobra.Command {
 The command does the same as "connect" for each endpoint, and stays within the API rate limits of
 both clouds. If one endpoint fails, the others continue. Run the command again to retry the failed
 endpoints. If the tags of an existing endpoint differ from the file, the command prints a warning.
-To apply them, pass --update-tags or set "updateTags: true" at the top of the file.
+To apply the file's tags, pass --update-tags or set "updateTags: true" at the top of the file.
 
 If the file sets "name", the command tags each endpoint it creates with that name. --prune deletes the
 tagged endpoints that the file no longer lists, and --delete deletes all of them. Both show a plan

@@ -213,7 +213,7 @@ func (r *mappingReader) fields(node *yaml.Node) (all []field, err error) {
 func (r *mappingReader) inherited(source *yaml.Node) ([]field, error) {
 	fields, seen := r.merged[source]
 	if source.Kind != yaml.MappingNode || seen && fields == nil {
-		return nil, atLine(source.Line, "<< must refer to a mapping other than one that encloses it")
+		return nil, atLine(source.Line, "the merge key << must refer to a mapping that does not contain this key")
 	}
 	if !seen {
 		if r.depth == maxMergeDepth {

@@ -86,7 +86,7 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		r.warn(adopted, "listed in the file but not created by this fleet, so not deleted", "to delete such an endpoint, use the disconnect command")
 	}
 	for _, id := range r.deletions.Orphans {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; to confirm this and delete the registration, use the audit command", id))
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; to confirm that the endpoint is missing and delete the registration, use the audit command", id))
 	}
 	for _, subscription := range r.deletions.Unsearched {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; any of the fleet's endpoints that you cannot read in that subscription will not be deleted", subscription))

@@ -16,9 +16,10 @@ import (
 const helpWidth = 100
 
 // endpointHelp is shown by every command that takes an ENDPOINT argument.
-const endpointHelp = `ENDPOINT is the name or the resource ID of an Azure private endpoint. With a name, the resource
-group comes from --resource-group, the profile or the subnet. If the resource group or subscription
-is still unknown, the name is looked up among the endpoints that TiDB Cloud lists for the cluster.`
+const endpointHelp = `ENDPOINT is the name or the resource ID of an Azure private endpoint. If you pass a name,
+the resource group comes from --resource-group, the profile or the subnet. If the resource group or
+subscription is still unknown, the name is looked up among the endpoints that TiDB Cloud lists for
+the cluster.`
 
 // helpPage is the content of one command's help. The CLI reference is generated from it too.
 type helpPage struct {

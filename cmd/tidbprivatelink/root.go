@@ -25,8 +25,8 @@ func (a *app) root() *cobra.Command {
 		Short: "Manage Azure private endpoints for TiDB Cloud Dedicated clusters",
 		Long: `Manage Azure private endpoints for TiDB Cloud Dedicated clusters.
 
-To authenticate to TiDB Cloud, set TIDBCLOUD_PUBLIC_KEY and TIDBCLOUD_PRIVATE_KEY to an API key.
-To authenticate to Azure, run "az login", use a managed or workload identity, or set
+To authenticate to TiDB Cloud, set TIDBCLOUD_PUBLIC_KEY and TIDBCLOUD_PRIVATE_KEY to the two parts
+of an API key. To authenticate to Azure, run "az login", use a managed or workload identity, or set
 AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET. Any other method that
 DefaultAzureCredential supports also works.
 

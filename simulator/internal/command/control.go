@@ -59,7 +59,7 @@ func (w *world) maxState() int64 {
 func (w *world) putState(rw http.ResponseWriter, r *http.Request) {
 	// One at a time, because each may be large.
 	if !w.loading.TryLock() {
-		control.Refuse(rw, http.StatusConflict, "another request is loading a state; try again")
+		control.Refuse(rw, http.StatusConflict, "another request is loading a state file; try again")
 		return
 	}
 	defer w.loading.Unlock()

@@ -156,7 +156,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.Uint64Var(&c.seed, "seed", 0, "seed for all generated IDs, keys and secrets, and for the CA certificate (default random)")
 	flags.StringVar(&c.env, "env", "", "also write the environment variables to this `file`")
 	flags.StringVar(&envMode, "env-mode", "0600", "octal `permissions` of the -env file; use 0644 if clients run as another user")
-	flags.StringVar(&c.scenario, "scenario", "", "start from the clusters, networks, endpoints and faults in this YAML or JSON `file`, and return to them on reset; the file is only read")
+	flags.StringVar(&c.scenario, "scenario", "", "start from the clusters, networks, endpoints and faults in this YAML or JSON `file`, and restore them on reset; the file is never modified")
 	flags.IntVar(&c.rateLimit, "rate-limit", 0, "maximum TiDB Cloud `requests` per API key per simulated minute; a negative value means no limit (default 100, or no limit with -latency instant)")
 	flags.Func("response-latency", "delay every cloud response by this real `duration`, such as 200ms", func(value string) (err error) {
 		if c.responseLatency, err = time.ParseDuration(value); err != nil {
@@ -165,10 +165,10 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 		return nil
 	})
 	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save it there on exit; a saved state overrides -seed and -scenario, and the file is locked while the server runs")
-	flags.StringVar(&address, "backend", "", "forward connections through endpoints to the database server at this `address`, such as 127.0.0.1:3306")
+	flags.StringVar(&address, "backend", "", "forward each endpoint's connections to the database server at this `address`, such as 127.0.0.1:3306")
 	flags.IntVar(&c.journalLimit, "journal-limit", 10_000, "maximum number of journal `entries` to keep; a negative value disables the journal, and 0 selects the default")
 	flags.IntVar(&c.journalBytes, "journal-bytes", 16<<20, "maximum size of the journal in `bytes`; a negative value means no limit, and 0 selects the default")
-	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum size in `bytes` of the request log from which the state is saved; saving fails above this limit; a negative value means no limit, and 0 selects the default")
+	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum size in `bytes` of the request log that is used to save the simulator state; saving fails above this limit; a negative value means no limit, and 0 selects the default")
 	flags.IntVar(&c.bodyBytes, "body-bytes", 64<<20, "maximum total `bytes` of large request bodies to receive at the same time; a negative value means no limit, and 0 selects the default")
 	flags.StringVar(&names, "name", "", "comma-separated host `names` or IP addresses for the server certificate; the first is used in the exported URLs")
 	flags.StringVar(&c.ca, "ca", "", "write the server's CA certificate to this `file` and keep it after exit; SSL_CERT_FILE points to it")
