@@ -32,9 +32,11 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 		return err
 	}
 	e, group := s.endpoint, s.service.NodeGroup.String()
-	// Without access to the network interface, only the registration shows a dynamic address.
+	// Without access to the network interface, only the registration shows a dynamic address. If TiDB
+	// Cloud is done with it and the connection is still Pending, it may belong to a predecessor.
+	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
-		e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister
+		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister)
 	reregistered := s.required != "" && e.Connection.Status.registered() && e.Connection.ID != s.required
 	if v.described() && !unverified && !reregistered && s.elsewhere.ID == "" {
 		return nil

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // claim is the last spec that described a member's endpoint. Setting another spec does not change
@@ -66,6 +68,8 @@ func (f *fleet) set(spec Spec) *member {
 	switch {
 	case before == nil:
 		return f.start(spec, standing{}, nil)
+	case before.Next != nil && sameSpec(*before.Next, spec) && !errors.Is(before.err, ErrMismatch):
+		return before
 	case before.Removing && !before.mayKeep(spec):
 		before.Next = &spec
 		return before
@@ -100,10 +104,8 @@ func (f *fleet) remove(m *member) {
 		spec = t.Spec // that removal is still pending, and the later spec has created nothing
 	}
 	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
-	if !m.Removing {
-		removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement
-		removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
-	}
+	removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement or cleanup
+	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
 }
 
 // start puts a new member in the place of before, which may be nil.
@@ -140,9 +142,10 @@ func (m *member) mayKeep(spec Spec) bool {
 		return false
 	case !m.mayBeAt(m.spec.NodeGroup, spec.NodeGroup):
 		return false
-	case last.ProvisioningState != "":
-		return len(last.fromSpec(spec)) == 0
+	case last.ProvisioningState != "" && len(last.fromSpec(spec)) == 0:
+		return true
 	}
+	// The last read may be old, so it is enough that both specs could describe the same endpoint.
 	differ := func(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
 	return spec.SubnetID.Equal(m.spec.SubnetID) && !differ(spec.PrivateIPAddress, m.spec.PrivateIPAddress) &&
 		!differ(spec.CustomNetworkInterfaceName, m.spec.CustomNetworkInterfaceName)
@@ -220,13 +223,8 @@ func (m *member) resumesRemoval(now situation) bool {
 // halfRemoved reports whether the clouds show what an interrupted removal leaves behind: only the
 // registration of a deleted endpoint, or only the endpoint of a deleted registration.
 func (s situation) halfRemoved() bool {
-	switch s.defect() {
-	case defectMissing, defectDeleting:
-		return true
-	case defectDead:
-		return !s.endpoint.Connection.Status.registered()
-	}
-	return false
+	e := s.endpoint
+	return e.onlyRegistered() || e.ProvisioningState == privatelink.ProvisioningStateDeleting || dead(e.ConnectionStatus) && !e.Connection.Status.registered()
 }
 
 // updateClaim records what a member's last step has shown about its ownership.
@@ -312,7 +310,7 @@ func (f *fleet) afterRemoval(m *member) bool {
 // cleanUp starts to delete the registration at a former node group.
 func (f *fleet) cleanUp(owned claim, next *Spec, before *member) {
 	cleaned, _ := owned.toCleanUp()
-	f.postpone(cleaned.Spec, standing{Removing: true, Cleanup: true, Next: next, Owned: owned}, before)
+	f.postpone(cleaned.Spec, standing{Removing: true, Cleanup: true, Touched: next == nil, Next: next, Owned: owned}, before)
 }
 
 // postpone starts a member in the next step. The caller saves the fleet before that, so a repeated

@@ -21,14 +21,16 @@ import (
 //
 // As in Disconnect, an endpoint that the current spec describes is deleted even if somebody else has
 // re-created it. An endpoint of an earlier spec is skipped if its network interface has another name
-// than the recorded one. If that name is a custom one, which a successor can reuse, the endpoint is
-// skipped only if it has another registration than the recorded one. Warnings about skipped endpoints
-// are in the error, or else in the Message of the final result.
+// than the recorded one. A custom interface name can be reused, so such an endpoint is skipped only if a
+// registration was recorded and the endpoint now has another one. Warnings about skipped endpoints are
+// in the error, or else in the Message of the final result.
 //
 // The state knows only what the stored results show. If the result of the call that creates an
-// endpoint is lost and the spec's name changes before the next call, that endpoint is not deleted.
-// [Client.Audit] reports it as not registered. If Azure's response to a creation is lost and the name
-// then changes, any endpoint that matches the former spec counts as the one that was created.
+// endpoint is lost and the endpoint ID changes before the next call, that endpoint is not deleted.
+// [Client.Audit] reports it as not registered. If the first creation of an endpoint gets no response or
+// a server error, and the ID changes before a read shows the endpoint, any endpoint that matches the
+// former spec counts as the one that was created. Unless the spec has a complete EndpointID, a subnet
+// in another resource group changes the ID too.
 //
 // After the removal has finished, another call with that state checks with a single read that the
 // endpoint is still gone. So store an empty state before you connect the endpoint again.
@@ -52,6 +54,9 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 		if !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
 			state.Removed = slices.DeleteFunc(slices.Clone(state.Removed), func(key string) bool { return key == spec.key() })
 		}
+	}
+	if state.removed(spec) && state.Removing != "" {
+		state.endRemoval() // that run was for another spec, and has deleted nothing
 	}
 	for done := false; !done && !state.removed(spec); {
 		state, done, err = c.removeNext(ctx, spec, state, options == nil)
@@ -90,15 +95,17 @@ func (s *removalState) warn(text string) {
 	s.Warning = strings.TrimPrefix(s.Warning+"; "+text, "; ")
 }
 
+// keepRegistration warns about a registration that a successor of its endpoint may use.
+func (s *removalState) keepRegistration(id, endpoint string) {
+	s.warn("registration " + id + " was not deleted, because another private endpoint now has the ID " + endpoint + "; if that endpoint does not need the registration, delete it in TiDB Cloud")
+}
+
 // withWarning adds the warnings to the error that ends a removal.
 func (s removalState) withWarning(err error) error {
-	var typed *Error
-	if s.Warning == "" || !errors.As(err, &typed) {
+	if s.Warning == "" {
 		return err
 	}
-	extended := *typed
-	extended.Found += "; in addition, " + s.Warning
-	return &extended
+	return withNote(err, "in addition, "+s.Warning)
 }
 
 // removed reports whether nothing is left to delete.
@@ -131,6 +138,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	state, err = run.reconcile(ctx, state, stateless)
 	if owned == nil && state.Begun == nil && run.endpoint != nil && run.Deleted != (tried{}) {
 		begun := run.record()
+		begun.Cleanup = begun.Interface == "" // Azure has shown no endpoint, so any later one is somebody else's
 		state.Begun = &begun
 	}
 	switch {
@@ -140,6 +148,9 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		}
 		switch {
 		case owned != nil && owned.Cleanup:
+			if left := state.Result.Endpoint.Connection; left.Status.registered() && left.ID == owned.Registration {
+				state.keepRegistration(left.ID, run.resource())
+			}
 		case owned != nil && target.key() == spec.key() && !owned.atGroupOf(spec):
 			state.Moved = spec.key()
 		default:
@@ -147,7 +158,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		}
 	case owned == nil && state.Moved == spec.key() && err != nil && ctx.Err() == nil && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication):
 		state.warn("a registration may remain in " + spec.NodeGroup.String() + ": " + problem(err))
-		state.Removed, state.Result.After = append(slices.Clip(state.Removed), spec.key()), 0
+		state.Removed = append(slices.Clip(state.Removed), spec.key())
 	case !errors.Is(err, ErrMismatch):
 		return state, true, err
 	case owned != nil && run.foundAnother():
@@ -155,7 +166,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 			state.Removing = ""
 			return state, false, nil
 		}
-	case owned != nil && (len(state.Owned) > 1 || target.key() != spec.key()):
+	case owned != nil && (len(state.Owned) > 1 || owned.former(spec)):
 		state.warn(problem(err)) // a mismatch is final, so the other endpoints must be deleted first
 	default:
 		return state, true, state.withWarning(err)
@@ -163,9 +174,14 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	if owned != nil {
 		state.Owned, state.HadOwned = state.Owned[1:], true
 	}
-	state.Removing, state.Begun, state.Memory, state.Err = "", nil, memory{}, nil
-	state.Result.Action, state.Result.Message = ActionNone, state.Warning
+	state.endRemoval()
 	return state, false, nil
+}
+
+// endRemoval ends the run that deletes one endpoint.
+func (s *reconcileState) endRemoval() {
+	s.Removing, s.Begun, s.Memory, s.Err = "", nil, memory{}, nil
+	s.Result.Action, s.Result.After, s.Result.Message = ActionNone, 0, s.Warning
 }
 
 // handleSuccessor decides what to do when another private endpoint has the name of an owned one. It
@@ -178,9 +194,9 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	unused := registration.Status.registered() && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
 	mine := registration.Status.registered() && registration.ID == owned.Registration || unused && owned.Registration == ""
 	switch {
-	case v.described() && mine && r.endpoint.succeedsRegistered():
-		owned.Interface = lastSegment(now.endpoint.NetworkInterfaceID) // Reconcile re-created it, and that result was lost
-		return true
+	case uniqueInterface(owned.Interface) && strings.EqualFold(owned.Interface, lastSegment(now.endpoint.NetworkInterfaceID)):
+		found, _ := describe(v.differences())
+		s.warn("private endpoint " + r.resource() + " was not deleted, because it has changed since it was last reconciled: " + found)
 	case v.described(), now.ServiceGone && len(v.ofSpec) == 0:
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it was re-created since it was last reconciled; if nobody needs it, delete it")
 	}
@@ -189,7 +205,7 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 		return true
 	}
 	if mine || unused {
-		s.warn("registration " + registration.ID + " was not deleted, because another private endpoint now has the ID " + r.resource() + "; if that endpoint does not need the registration, delete it in TiDB Cloud")
+		s.keepRegistration(registration.ID, r.resource())
 	}
 	return false
 }

@@ -52,6 +52,8 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		switch {
 		case !same || unproven:
 			list = append(list, other)
+		case !v.described() && other.Interface != "":
+			return owned // a record without an interface would match any successor
 		case r.created:
 		case !now.endpoint.shows(r.spec):
 			return owned

@@ -37,6 +37,17 @@ func (r *run) withLeftovers(err error) error {
 	return advise(&told, first+"; then delete the endpoint again[ with {Client.Disconnect}]")
 }
 
+// withNote adds a clause to what an error reports.
+func withNote(err error, note string) error {
+	var typed *Error
+	if !errors.As(err, &typed) {
+		return err
+	}
+	extended := *typed
+	extended.Found += "; " + note
+	return &extended
+}
+
 // leftovers describes what remains of the endpoint, and reports whether one side is or may be gone
 // while the other remains.
 func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {

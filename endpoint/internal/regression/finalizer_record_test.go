@@ -134,3 +134,112 @@ func TestFinalizerAfterAStaleReadOfThePredecessor(t *testing.T) {
 		})
 	}
 }
+
+func withAnotherName(spec endpoint.Spec) endpoint.Spec {
+	spec.EndpointID.Name = "renamed"
+	return spec
+}
+
+// A finalizer begins to delete a registration whose private endpoint is gone. The object is then wanted
+// again under another name. A day later, a neighbor uses the former name. Every result is stored.
+func TestFinalizerSparesTheSuccessorOfARegistrationThatItDeleted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "") // ErrUnusable
+		_, state = w.callUntil((*endpoint.Client).ReconcileDisconnect, w.Spec, state, endpoint.ActionUnregister)
+		renamed := withAnotherName(w.Spec)
+		state = w.reconciled(renamed, state)
+		time.Sleep(24 * time.Hour)
+		theirs := w.connect(w.Spec)
+		if result, err := w.finalized(renamed, state); !w.works(theirs) {
+			t.Errorf("the finalizer has deleted a neighbor's working endpoint, and returns %v, %q", err, result.Message)
+		}
+	})
+}
+
+// The state knows the interface and the registration of its endpoint, which somebody then deletes. Azure
+// refuses to create it again, and the object is renamed. A day later, a neighbor uses the former name.
+func TestRefusedRecreationKeepsTheRecordedInterface(t *testing.T) {
+	for _, status := range []int{http.StatusServiceUnavailable} {
+		bubble(t, fmt.Sprint(status), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			state := w.reconciled(w.Spec, "")
+			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: status, Times: -1}))
+			state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state)
+			w.Simulator.ClearFaults()
+			renamed := withAnotherName(w.Spec)
+			state = w.reconciled(renamed, state)
+			time.Sleep(24 * time.Hour)
+			theirs := w.connect(w.Spec)
+			if result, err := w.finalized(renamed, state); !w.works(theirs) {
+				t.Errorf("the finalizer has deleted a neighbor's working endpoint, and returns %v, %q", err, result.Message)
+			}
+		})
+	}
+}
+
+// A neighbor's Reconcile re-creates the endpoint with a former name, and pauses before its next call.
+// The interface differs from the recorded one, so the finalizer skips the endpoint.
+func TestFinalizerSparesASuccessorThatAnotherControllerCreated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		renamed, theirs := withAnotherName(w.Spec), w.Spec
+		state := w.reconciled(renamed, w.reconciled(w.Spec, ""))
+		w.deleteInAzure(w.Spec.EndpointID)
+		theirs.MaxReplacements = 1
+		w.callUntil((*endpoint.Client).Reconcile, theirs, "", endpoint.ActionCreateEndpoint)
+		result, err := w.finalized(renamed, state)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("the finalizer has deleted the neighbor's endpoint, and returns %v, %q", err, result.Message)
+		}
+	})
+}
+
+// A neighbor uses a former name in another subnet. Its connection is rejected while the finalizer
+// confirms that the object's registration is outdated. The registration is deleted or reported.
+func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
+	for _, n := range []int{6, 10} {
+		bubble(t, fmt.Sprint("after call ", n), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			state, renamed, theirs := w.reconciled(w.Spec, ""), withAnotherName(w.Spec), w.Spec
+			ours := w.Simulator.Snapshot().Connections[0].ID
+			w.deleteInAzure(w.Spec.EndpointID)
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+			w.createInAzure(theirs, w.ServiceID)
+			for range n {
+				result, err := w.process().ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
+				check(t, err)
+				state = result.State
+				time.Sleep(result.After)
+			}
+			check(t, w.Simulator.RejectConnection(theirs.EndpointID.String(), "no"))
+			result, err := w.finalized(renamed, state)
+			if now := w.stateOf(ours); now == "ACTIVE" && err == nil && result.Message == "" {
+				t.Errorf("no error or warning, but registration %s is still %s", ours, now)
+			}
+		})
+	}
+}
+
+// The object's first endpoint is not registered yet when the object is renamed. Somebody changes that
+// endpoint's static address in place. It still has the recorded interface, so it is deleted or reported.
+func TestFinalizerReportsItsEndpointWithAnotherAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.PrivateIPAddress = "10.0.0.50"
+		_, state := w.callUntil((*endpoint.Client).Reconcile, spec, "", endpoint.ActionCreateEndpoint)
+		renamed := withAnotherName(w.Spec)
+		state = w.reconciled(renamed, state)
+		before, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+		check(t, err)
+		spec.PrivateIPAddress = "10.0.0.51"
+		if after := w.createInAzure(spec, w.ServiceID); after.NetworkInterfaceID != before.NetworkInterfaceID {
+			t.Skip("the endpoint was not updated in place")
+		}
+		w.wantNothingSilentlyLeft(w.finalized(renamed, state))
+	})
+}

@@ -203,3 +203,22 @@ func TestSecondCancellationRemembersALostStep(t *testing.T) {
 		}
 	})
 }
+
+// The endpoint was re-created with another address since the fleet last read it. Remove is canceled
+// before any step by a spec that describes the endpoint.
+func TestCanceledRemovalWithAnOldSnapshot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, pinned := fleetOf(t, w.Spec), w.Spec
+		finishSaved(t, w.Client, fleet)
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		pinned.PrivateIPAddress = "10.0.0.50"
+		working := w.connect(pinned)
+		time.Sleep(10 * time.Minute)
+		fleet.Remove(w.Spec.EndpointID)
+		check(t, fleet.Set(pinned))
+		if finishSaved(t, w.Client, fleet); !w.works(working) {
+			t.Errorf("the working endpoint was deleted, although Set described it before any step")
+		}
+	})
+}

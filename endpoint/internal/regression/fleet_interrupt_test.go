@@ -2,9 +2,11 @@ package regression
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -91,4 +93,71 @@ func TestInterruptedStepKeepsAnError(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A lock stops a removal. The retry deletes the endpoint, and a crash loses that step. The next process
+// sets the spec again while reads lag.
+func TestLostRetryOfAFailedRemoval(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		lock, err := w.Simulator.AddLock(w.Spec.EndpointID.String(), simulator.LockLevelCanNotDelete)
+		check(t, err)
+		fleet.Remove(w.Spec.EndpointID)
+		if finishSaved(t, w.Client, fleet); fleet.Members()[0].Err == nil {
+			t.Fatal("the lock did not stop the removal")
+		}
+		check(t, w.Simulator.RemoveLock(lock))
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 30 * time.Second, TiDBCloud: 30 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+
+		saved, err := json.Marshal(fleet)
+		check(t, err)
+		_, err = w.Client.StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
+		if check(t, err); w.deletions() != 1 {
+			t.Fatalf("the lost step sent %d deletions, want 1", w.deletions())
+		}
+		check(t, json.Unmarshal(saved, fleet))
+		time.Sleep(15 * time.Second)
+
+		check(t, fleet.Set(w.Spec))
+		w.resume(fleet)
+		finishSaved(t, w.Client, fleet)
+		time.Sleep(30 * time.Minute)
+		if m := fleet.Members()[0]; m.Err != nil || !w.works(m.Endpoint) {
+			t.Errorf("the member has the error %v and %s remain, want a working endpoint", m.Err, w.remains())
+		}
+	})
+}
+
+// Only a registration is left, and the caller cancels its removal. The application then sets its
+// unchanged specs every minute.
+func TestRepeatedSetLetsARemovalFinish(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		old := fleet.Members()[0].Endpoint.Connection
+		fleet.Remove(w.Spec.EndpointID)
+		w.loseStep(fleet)
+		check(t, fleet.Set(w.Spec))
+		w.resume(fleet)
+		set := time.Now()
+		for end := set.Add(2 * time.Hour); time.Now().Before(end); {
+			if time.Since(set) >= time.Minute {
+				set = time.Now()
+				check(t, fleet.Set(w.Spec))
+			}
+			next := stepOnce(t, w.Client, fleet)
+			if next.IsZero() {
+				break
+			}
+			time.Sleep(time.Until(next))
+		}
+		if m := fleet.Members()[0]; m.Err == nil && w.stateOf(old.ID) != "" {
+			t.Errorf("after 2 hours %s remain, and the member has no error (message %q)", w.remains(), m.Message)
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -210,4 +211,46 @@ func TestReconcileSparesASuccessorWithAnotherAddress(t *testing.T) {
 			t.Errorf("Reconcile for %s has deleted the working endpoint at %s, and returns %v", spec.PrivateIPAddress, theirs.PrivateIPAddress, err)
 		}
 	})
+}
+
+// withoutInterfaces returns a client whose role may not read network interfaces.
+func (w testbed) withoutInterfaces() *endpoint.Client {
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		if strings.Contains(r.URL.Path, "/networkInterfaces/") {
+			return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"denied"}}`)
+		}
+		return w.Simulator.Do(r)
+	})
+}
+
+// Our endpoint was deleted in Azure, and its registration is left. Another team has created an endpoint
+// with the same name and another address. Our role may not read network interfaces.
+func TestLeftoverRegistrationDoesNotProveTheAddress(t *testing.T) {
+	for _, verb := range []string{"Disconnect", "Remove"} {
+		bubble(t, verb, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			ours, client := w.Spec, w.withoutInterfaces()
+			ours.PrivateIPAddress = "10.0.0.99"
+			fleet := fleetOf(t, ours)
+			if finishSaved(t, client, fleet); !fleet.Members()[0].Ready {
+				t.Fatal(fleet.Members()[0].Err)
+			}
+			w.deleteInAzure(ours.EndpointID)
+			theirs := w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			if err := w.process().Disconnect(t.Context(), ours, nil); !errors.Is(err, endpoint.ErrMismatch) {
+				t.Fatalf("with the full role: %v", err)
+			}
+			var err error
+			if verb == "Disconnect" {
+				err = client.Disconnect(t.Context(), ours, nil)
+			} else {
+				fleet.Remove(ours.EndpointID)
+				finishSaved(t, client, fleet)
+			}
+			if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				t.Errorf("the endpoint at %s was deleted for a spec with %s (error: %v)", theirs.PrivateIPAddress, ours.PrivateIPAddress, err)
+			}
+		})
+	}
 }
