@@ -129,9 +129,9 @@ func TestSavedAdvice(t *testing.T) {
 		}
 		words := map[endpoint.Term]string{endpoint.TermDisconnect: "the button Delete"}
 		for want, got := range map[string]string{
-			"delete the endpoint with the button Delete, then create and accept it again":                                                          failed.RemedyIn(words),
-			"delete the endpoint, then create and accept it again":                                                                                 failed.RemedyIn(nil),
-			"delete the endpoint with Client.Disconnect, then create and accept it again, or set Spec.MaxReplacements to replace it automatically": failed.Remedy,
+			"delete the endpoint with the button Delete, then create and accept it again":                                                                  failed.RemedyIn(words),
+			"delete the endpoint, then create and accept it again":                                                                                         failed.RemedyIn(nil),
+			"delete the endpoint with Client.Disconnect, then create and accept it again. To replace the endpoint automatically, set Spec.MaxReplacements": failed.Remedy,
 		} {
 			if got != want {
 				t.Errorf("it says %q, want %q", got, want)

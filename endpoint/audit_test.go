@@ -66,9 +66,9 @@ func TestAudit(t *testing.T) {
 		"not registered": {func(t *testing.T, e *estate) { e.create(t) },
 			[]string{"tidb NotRegistered: azure"}, "its connection is Pending, and"},
 		"discovered": {func(t *testing.T, e *estate) { e.create(t); time.Sleep(time.Hour) },
-			[]string{"tidb NotRegistered: azure"}, "it has not been accepted"},
+			[]string{"tidb NotRegistered: azure"}, "the endpoint has not been accepted"},
 		"discovered by alias": {func(t *testing.T, e *estate) { e.createByAlias(t); time.Sleep(time.Hour) },
-			[]string{"tidb NotRegistered: azure"}, "it has not been accepted"},
+			[]string{"tidb NotRegistered: azure"}, "the endpoint has not been accepted"},
 		"being created": {func(t *testing.T, e *estate) { begun()["being created"](t, e.world) },
 			[]string{"tidb NotRegistered: "}, "check again in a few minutes"},
 		"rejected": {func(t *testing.T, e *estate) {
@@ -103,7 +103,7 @@ func TestAudit(t *testing.T) {
 		"of a cluster that was not given, not registered": {func(t *testing.T, e *estate) {
 			e.elsewhere("azure-eastus2")
 			e.create(t)
-		}, []string{"tidb NotRegistered: "}, "audit the cluster that it connects to"},
+		}, []string{"tidb NotRegistered: "}, "audit the endpoint's cluster"},
 		"of a cluster that is gone": {func(t *testing.T, e *estate) {
 			e.elsewhere("azure-eastus2")
 			e.connect(t)

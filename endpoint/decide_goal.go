@@ -59,7 +59,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.
-		return g.keeps || now.ServiceGone || !now.verdict(Spec{}).targets
+		return g.keeps || now.ServiceGone || now.unidentified() || !now.verdict(Spec{}).targets
 	case action == ActionNone && g.removes:
 		// A stale replica may hide what the run did not delete itself.
 		return now.Unproven || !now.Begun.unregister || !now.Begun.remove && !g.registrationOnly

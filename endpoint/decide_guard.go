@@ -25,7 +25,8 @@ func (g goal) decide(spec Spec, now situation) (Action, error) {
 // private endpoint that the spec does not describe, or delete the registration of such an endpoint.
 func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	v := s.verdict(spec)
-	if !v.exists || action == ActionAccept || g.registrationOnly {
+	reregistered := s.unidentified() && s.endpoint.Connection.Status.registered()
+	if !v.exists && !reregistered || action == ActionAccept || g.registrationOnly {
 		return nil
 	}
 	if err := v.mismatch(opConnect, s.endpoint.ID); err != nil && !g.removes {
@@ -37,7 +38,6 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister)
-	reregistered := s.required != "" && e.Connection.Status.registered() && e.Connection.ID != s.required
 	if v.described() && !unverified && !reregistered && s.elsewhere.ID == "" {
 		return nil
 	}

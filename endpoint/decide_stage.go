@@ -13,8 +13,9 @@ type situation struct {
 	notFound error
 	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
-	// required is the only registration that the endpoint may have when it is deleted; "" for any.
-	required string
+	// recorded is the registration of an endpoint that the caller no longer uses, so that somebody else
+	// may have reused its name; "" for any other endpoint.
+	recorded string
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }
@@ -81,18 +82,25 @@ func (s situation) dangling() bool { return s.defect() == defectMissing }
 // other registration may belong to a successor that Azure does not show yet.
 func (s situation) orphaned() bool { return s.Begun.remove && s.endpoint.Connection.ID == s.Orphaned }
 
+// unidentified reports whether only the recorded registration could show that the endpoint is still
+// the caller's, and the last read did not show that registration.
+func (s situation) unidentified() bool {
+	begun := s.orphaned() || s.Begun.unregister && !s.endpoint.Connection.Status.registered()
+	return s.recorded != "" && s.recorded != s.endpoint.Connection.ID && !uniqueInterface(s.endpoint.NetworkInterfaceID) && !begun
+}
+
 // requireUsable returns an error if the endpoint is unusable.
 func (s situation) requireUsable(op string) error {
 	v := s.verdict(Spec{})
 	if v.defect == defectNone {
 		return nil
 	}
-	var remedy Advice = "delete the endpoint[ with {Client.Disconnect}], then create and accept it again[, or set {Spec.MaxReplacements} to replace it automatically]"
+	var remedy Advice = "delete the endpoint[ with {Client.Disconnect}], then create and accept it again[. To replace the endpoint automatically, set {Spec.MaxReplacements}]"
 	switch {
 	case s.endpoint.ProvisioningState == privatelink.ProvisioningStateDeleting:
 		remedy = "wait until the private endpoint is deleted, then create it again[; {Client.Connect} does both]"
 	case v.defect == defectOutdated:
-		remedy = "delete the old registration in TiDB Cloud[ with {Endpoint.Unregister}], then accept the endpoint again[, or set {Spec.MaxReplacements} to do this automatically]"
+		remedy = "delete the old registration in TiDB Cloud[ with {Endpoint.Unregister}], then accept the endpoint again[. To do both automatically, set {Spec.MaxReplacements}]"
 	}
 	return advise(&Error{Op: op, Origin: v.origin, Resource: s.endpoint.ID.String(), Found: v.found, Err: ErrUnusable}, remedy)
 }

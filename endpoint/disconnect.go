@@ -10,24 +10,28 @@ type DisconnectOptions struct {
 }
 
 // Disconnect undoes [Client.Connect]: it deletes the private endpoint from Azure, then its
-// registration from TiDB Cloud, and waits until both are gone. A dead connection loses its
-// registration first. If a lock, a role or a policy forbids the deletion in Azure, nothing
-// has changed, and the error says who can lift that. If TiDB Cloud then refuses, the error
-// says what is left. Disconnect requires only the spec's NodeGroup and EndpointID. It is idempotent
-// and skips what is gone, even the cluster. What Disconnect did not delete itself counts as gone after
-// looks for [ClientOptions].ConfirmAfter have not found it.
+// registration from TiDB Cloud, and waits until both are gone. For a Rejected or Disconnected
+// endpoint, the order is reversed. If a lock, a role or a policy forbids the deletion in Azure, a
+// working connection stays intact. If only one side is deleted, the error reports which side remains.
 //
-// A private endpoint that the spec does not describe is left alone and gives an error that
-// matches [ErrMismatch]: it targets another service, or differs from a subnet, IP address or network
-// interface name that the spec sets. Set SubnetID if others may use the same endpoint name.
+// Disconnect requires only the spec's NodeGroup and EndpointID. It is idempotent, and it also works
+// after the cluster has been deleted. A resource that it did not delete itself counts as gone after
+// reads over [ClientOptions].ConfirmAfter have not found it.
+//
+// A private endpoint that the spec does not describe is left alone and gives an error that matches
+// [ErrMismatch]: it targets another service, or differs from a subnet, IP address or network interface
+// name that the spec sets. Set SubnetID if others may use the same endpoint name.
 //
 // A registered endpoint is deleted only after TiDB Cloud has confirmed that the API key may change
 // registrations.
 //
-// If the context ends, call Disconnect again. If the deadline of that call is less than twice
-// ConfirmAfter away, it relies on the reads of an earlier call on the same client within the last hour, so
-// that short calls eventually succeed. It can then miss an endpoint that was created between the calls
-// and that Azure does not show yet. Controllers should use [Client.ReconcileDisconnect], which does not block.
+// If the context ends, call Disconnect again until it succeeds, even if you want to connect the
+// endpoint again. Otherwise, a stale read can make Connect report a deleted endpoint as ready.
+//
+// If the deadline of a repeated call is less than twice ConfirmAfter away, the call relies on the
+// reads of an earlier call on the same client within the last hour, so that short calls eventually
+// succeed. It can then miss an endpoint that was created between the calls and that Azure does not
+// show yet. Controllers should use [Client.ReconcileDisconnect], which does not block.
 func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions) (err error) {
 	ctx, end := c.startSpan(ctx, "Client.Disconnect")
 	defer end(&err)

@@ -285,7 +285,7 @@ func guard(op, resource string, call func() error) (err error) {
 		if value := recover(); value != nil {
 			err = &Error{
 				Op: op, Resource: resource, Found: fmt.Sprintf("panic: %v, in %s", value, stack()),
-				Remedy: "if the stack trace contains no function that you passed to the client, report this as a bug in this package", Err: errPanic,
+				Remedy: "report this panic as a bug in this package, unless the stack trace includes a function that you passed to the client", Err: errPanic,
 			}
 		}
 	}()

@@ -244,9 +244,9 @@ func ExampleTerm() {
 	fmt.Println("page:  ", failed.RemedyIn(names))
 	fmt.Println("anyone:", failed.RemedyIn(nil))
 	// Output:
-	// Go:     create it with Client.Connect, or copy the Resource ID from its Properties page again
-	// page:   create it with the button Connect, or copy the Resource ID from its Properties page again
-	// anyone: create it, or copy the Resource ID from its Properties page again
+	// Go:     create the private endpoint with Client.Connect or, if it already exists, copy the Resource ID from its Properties page again
+	// page:   create the private endpoint with the button Connect or, if it already exists, copy the Resource ID from its Properties page again
+	// anyone: create the private endpoint or, if it already exists, copy the Resource ID from its Properties page again
 }
 
 // Somebody created a private endpoint that nobody has accepted. A program leaves the interval at
@@ -281,5 +281,5 @@ func ExampleClient_Audit() {
 	// Duplicate [azure]
 	//   delete it with Client.Disconnect: it carries no traffic
 	// NotRegistered [azure]
-	//   if it is needed, accept it with Client.Connect; otherwise delete it with Client.Disconnect: it carries no traffic until it is accepted
+	//   if you need the endpoint, accept it with Client.Connect; otherwise delete it with Client.Disconnect. The endpoint carries no traffic until it is accepted
 }

@@ -114,8 +114,8 @@ func (f *Fleet) Check(specs ...Spec) error {
 // since. If somebody else's endpoint has the name, it is left alone, and the member stays with an
 // error that matches [ErrMismatch] until [Fleet.Release] drops it.
 //
-// A later Set keeps the endpoint if the spec describes it and its deletion has not begun. Otherwise
-// the removal finishes first, and then the endpoint is created again.
+// A later Set keeps the endpoint if its deletion has not begun and the spec describes it as the fleet
+// last read it. Otherwise the removal finishes first, and then the endpoint is created again.
 func (f *Fleet) Remove(ids ...privatelink.PrivateEndpointID) (removed int) {
 	for _, id := range ids {
 		if m, ok := f.init().members[strings.ToLower(id.String())]; ok {

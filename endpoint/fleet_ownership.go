@@ -138,25 +138,16 @@ func (m *member) mayKeep(spec Spec) bool {
 		return false
 	case errors.Is(m.err, ErrMismatch):
 		return true // the member has nothing to remove
-	case m.stoppedHalfway():
+	case m.Halfway:
 		return false
 	case !m.mayBeAt(m.spec.NodeGroup, spec.NodeGroup):
 		return false
-	case last.ProvisioningState != "" && len(last.fromSpec(spec)) == 0:
-		return true
+	case last.ProvisioningState != "":
+		return len(last.fromSpec(spec)) == 0
 	}
-	// The last read may be old, so it is enough that both specs could describe the same endpoint.
 	differ := func(a, b string) bool { return a != "" && b != "" && !strings.EqualFold(a, b) }
 	return spec.SubnetID.Equal(m.spec.SubnetID) && !differ(spec.PrivateIPAddress, m.spec.PrivateIPAddress) &&
 		!differ(spec.CustomNetworkInterfaceName, m.spec.CustomNetworkInterfaceName)
-}
-
-// stoppedHalfway reports whether a removal may have deleted one side, and has then failed with only the other left.
-func (m *member) stoppedHalfway() bool {
-	last := m.snapshot()
-	onlyRegistration := last.onlyRegistered() || m.Paired.outdated(last)
-	onlyEndpoint := dead(last.ConnectionStatus) && !last.Connection.Status.registered()
-	return m.Resting && (m.Deleted.remove && onlyRegistration || m.Deleted.unregister && onlyEndpoint)
 }
 
 // sameShape reports whether two specs agree on what the ownership check compares in Azure.
@@ -235,6 +226,7 @@ func (m *member) updateClaim() {
 	now := m.situation()
 	if m.Removing {
 		m.Address, m.Touched = cmp.Or(now.endpoint.PrivateIPAddress, m.Address), m.Touched || m.Deleted != tried{}
+		m.Halfway = m.Halfway || m.Touched && m.Action == ActionUnregister && now.endpoint.onlyRegistered()
 		return
 	}
 	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
@@ -275,7 +267,7 @@ func (f *fleet) redirect(m *member) bool {
 	case errors.Is(m.err, errNothingDeleted):
 		f.postpone(spec, standing{Owned: m.Owned}, m)
 	case errors.Is(m.err, errCleanUpFirst):
-		f.cleanUp(m.Owned, &spec, m)
+		f.cleanUp(standing{Next: &spec, Owned: m.Owned}, m)
 	case m.err != nil || m.Action != ActionNone || !m.Removing:
 		return false
 	default:
@@ -297,7 +289,7 @@ func (f *fleet) afterRemoval(m *member) bool {
 	switch {
 	case len(owned.Former) > 0:
 		f.releaseAddress(m)
-		f.cleanUp(owned, m.Next, nil)
+		f.cleanUp(standing{Next: m.Next, Owned: owned, Touched: m.Touched || !m.Cleanup}, nil)
 	case m.Next != nil:
 		f.releaseAddress(m)
 		f.postpone(*m.Next, standing{Owned: owned}, nil)
@@ -308,9 +300,10 @@ func (f *fleet) afterRemoval(m *member) bool {
 }
 
 // cleanUp starts to delete the registration at a former node group.
-func (f *fleet) cleanUp(owned claim, next *Spec, before *member) {
-	cleaned, _ := owned.toCleanUp()
-	f.postpone(cleaned.Spec, standing{Removing: true, Cleanup: true, Touched: next == nil, Next: next, Owned: owned}, before)
+func (f *fleet) cleanUp(s standing, before *member) {
+	cleaned, _ := s.Owned.toCleanUp()
+	s.Removing, s.Cleanup = true, true
+	f.postpone(cleaned.Spec, s, before)
 }
 
 // postpone starts a member in the next step. The caller saves the fleet before that, so a repeated

@@ -21,7 +21,7 @@ func (in *inspecting) checkCluster() Check {
 	state := in.service.ClusterState
 	switch {
 	case errors.Is(in.clusterErr, ErrNotFound):
-		return failed(name, "there is no cluster "+in.spec.NodeGroup.Cluster+" that the API key can see", in.remedyNoCluster())
+		return failed(name, "cluster "+in.spec.NodeGroup.Cluster+" does not exist or is not visible to the API key", in.remedyNoCluster())
 	case in.clusterErr != nil:
 		return failedBy(name, in.clusterErr)
 	}
@@ -41,12 +41,12 @@ func (in *inspecting) checkCluster() Check {
 // remedyNoCluster depends on what is left in Azure: the deletion of a cluster deletes
 // its endpoint service and leaves dead endpoints.
 func (in *inspecting) remedyNoCluster() Advice {
-	const correct = "specify a cluster in the API key's organization[ with {Spec.NodeGroup}]"
+	const correct = "specify a cluster[ in {Spec.NodeGroup}] that belongs to the API key's organization"
 	switch {
 	case in.azureErr == nil && dead(in.endpoint.ConnectionStatus):
 		return "if the cluster was deleted, delete what is left of the endpoint[ with {Client.Disconnect}]; otherwise " + correct
 	case errors.Is(in.azureErr, privatelink.ErrNotFound):
-		return correct + "; if the cluster was deleted, no action is needed, because the endpoint no longer exists either"
+		return correct + ". If the original cluster was deleted, no action is needed, because the endpoint no longer exists either"
 	}
 	return correct + "; it must be the cluster that the endpoint was created for"
 }
@@ -99,7 +99,7 @@ func (in *inspecting) checkActive() Check {
 		return failed(name, status.String(), remedyAccept)
 	case status == StatusPending:
 		return failed(name, status.String()+age, cmp.Or(failure.Text(in.here.overdue(in.since, time.Now())),
-			"wait until it is Active[ with {Endpoint.WaitUntilActive} or {Client.Connect}], which takes about 5 minutes after it is accepted. If it is Pending for more than "+failure.Text(minutes(awaitedActive.patience())+", "+supportTicket(in.group))))
+			"wait until the endpoint is Active[ (use {Endpoint.WaitUntilActive} or {Client.Connect})]. Activation takes about 5 minutes after the endpoint is accepted. If it stays Pending for more than "+failure.Text(minutes(awaitedActive.patience())+", "+supportTicket(in.group))))
 	}
 	return failed(name, "the status "+status.String()+" is not known", "check the endpoint in the TiDB Cloud console")
 }
@@ -192,7 +192,7 @@ func (in *inspecting) checkReachable() Check {
 			"check in the TiDB Cloud console that the cluster is running and not paused; then check for a firewall that rejects the connection")
 	case errors.Is(in.dialErr, context.DeadlineExceeded), errors.As(in.dialErr, &timeout) && timeout.Timeout():
 		return failed(name, in.dialled+" does not respond",
-			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes, the network security groups of both subnets, and whether the cluster is paused")
+			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes and the network security groups of both subnets, and make sure that the cluster is not paused")
 	case errors.Is(in.dialErr, syscall.ENETUNREACH), errors.Is(in.dialErr, syscall.EHOSTUNREACH):
 		return failed(name, in.dialled+" is unreachable from this machine (no route)",
 			"run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes")

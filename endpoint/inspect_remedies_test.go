@@ -97,7 +97,7 @@ func brokenSituations() map[string]broken {
 	unreachable := os.ErrDeadlineExceeded
 	return map[string]broken{
 		"service creating": {created, func(t *testing.T, w *repaired) { time.Sleep(3 * time.Minute) },
-			one(endpoint.CheckNameService, "Creating", "with EndpointService.WaitUntilActive or Client.Connect", connect), false},
+			one(endpoint.CheckNameService, "Creating", "(use EndpointService.WaitUntilActive or Client.Connect)", connect), false},
 		"service creating too long": {created, func(t *testing.T, w *repaired) {
 			check(t, w.sim.HoldService(w.cluster.ClusterID))
 			time.Sleep(7 * time.Minute)
@@ -107,11 +107,11 @@ func brokenSituations() map[string]broken {
 		"cluster deleting": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteCluster(t, false) },
 			one(endpoint.CheckNameCluster, "DELETING", "use another cluster; delete what is left of this endpoint with Client.Disconnect", disconnect), true},
 		"cluster deleted": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteCluster(t, true) },
-			one(endpoint.CheckNameCluster, "there is no cluster", "if the cluster was deleted, delete what is left of the endpoint with Client.Disconnect", disconnect), true},
+			one(endpoint.CheckNameCluster, "does not exist or is not visible", "if the cluster was deleted, delete what is left of the endpoint with Client.Disconnect", disconnect), true},
 		"cluster deleted, nothing there": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.deleteCluster(t, true) },
-			one(endpoint.CheckNameCluster, "there is no cluster", "no action is needed", nil), true},
+			one(endpoint.CheckNameCluster, "does not exist or is not visible", "no action is needed", nil), true},
 		"wrong cluster": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.spec.NodeGroup.Cluster = "1" },
-			one(endpoint.CheckNameCluster, "there is no cluster 1", "specify a cluster in the API key's organization with Spec.NodeGroup", func(t *testing.T, w *repaired) { w.spec.NodeGroup.Cluster = w.cluster.ClusterID }), false},
+			one(endpoint.CheckNameCluster, "cluster 1 does not exist", "specify a cluster in Spec.NodeGroup that belongs", func(t *testing.T, w *repaired) { w.spec.NodeGroup.Cluster = w.cluster.ClusterID }), false},
 		"cluster paused": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
 			w.connect(t)
 			w.state, w.machine.dialErr, w.machine.lookupErr = "PAUSED", unreachable, unreachable
@@ -131,18 +131,18 @@ func brokenSituations() map[string]broken {
 			{endpoint.CheckNameActive, "Not registered", "Client.Connect", connect},
 		}, false},
 		"no endpoint": {simulator.Cluster{}, func(*testing.T, *repaired) {},
-			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create it with Client.Connect", connect), false},
+			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create the private endpoint with Client.Connect", connect), false},
 		"not registered": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.create(t) },
 			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint; Client.Connect accepts it", connect), false},
 		"discovered": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.create(t); time.Sleep(time.Hour) },
 			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint; Client.Connect accepts it", connect), false},
 		"pending": {simulator.Cluster{}, func(t *testing.T, w *repaired) { accept(t, w); time.Sleep(time.Minute) },
-			one(endpoint.CheckNameActive, "Pending", "wait until it is Active with Endpoint.WaitUntilActive or Client.Connect, which takes about 5 minutes after it is accepted", await(6*time.Minute)), false},
+			one(endpoint.CheckNameActive, "Pending", "wait until the endpoint is Active (use Endpoint.WaitUntilActive or Client.Connect). Activation takes about 5 minutes after the endpoint is accepted", await(6*time.Minute)), false},
 		"failed": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
 			check(t, w.sim.FailNextAcceptance(w.cluster.ClusterID, "no ip"))
 			accept(t, w)
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "already Failed in this node group: no ip", bothSides, anew), false},
+		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed: no ip", bothSides, anew), false},
 		"rejected": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
 			w.create(t)
 			check(t, w.sim.RejectConnection(w.spec.EndpointID.String(), "unknown caller"))
@@ -151,7 +151,7 @@ func brokenSituations() map[string]broken {
 			accept(t, w)
 			check(t, w.sim.RejectConnection(w.spec.EndpointID.String(), "unknown caller"))
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "already Failed in this node group", bothSides, anew), false},
+		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed", bothSides, anew), false},
 		"disconnected": {simulator.Cluster{}, func(t *testing.T, w *repaired) { check(t, w.connect(t).Unregister(t.Context(), nil)) },
 			one(endpoint.CheckNameConnection, "Disconnected", bothSides, anew), false},
 		"disconnected behind TiDB Cloud's back": {simulator.Cluster{}, func(t *testing.T, w *repaired) {
@@ -163,11 +163,11 @@ func brokenSituations() map[string]broken {
 		}, false},
 		"active here, Pending in Azure": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteInAzure(t, true); w.create(t) }, []advice{
 			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "check again in a minute", await(time.Minute)},
-			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "if the problem persists, the private endpoint was replaced: " + bothSides, anew},
+			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "If the problem persists, the private endpoint was replaced. In that case, " + bothSides, anew},
 		}, false},
 		"deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteInAzure(t, true) }, []advice{
 			{endpoint.CheckNameProvisioned, "there is no such private endpoint, but TiDB Cloud shows it as Active", "check again in a minute", await(time.Minute)},
-			{endpoint.CheckNameProvisioned, "there is no such private endpoint", "if it is still missing, " + bothSides, anew},
+			{endpoint.CheckNameProvisioned, "there is no such private endpoint", "If the private endpoint is still missing, " + bothSides, anew},
 		}, false},
 		"being deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.deleteInAzure(t, false) },
 			one(endpoint.CheckNameProvisioned, "Deleting, while TiDB Cloud shows the endpoint as Active", bothSides, anew), false},
@@ -188,7 +188,7 @@ func brokenSituations() map[string]broken {
 		"registered elsewhere, that one is meant": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.elsewhere("azure-eastus2") },
 			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "specify that node group with Spec.NodeGroup", func(t *testing.T, w *repaired) { w.spec.NodeGroup.Cluster = w.cluster.ClusterID }), false},
 		"registered elsewhere, this one is meant": {simulator.Cluster{}, func(t *testing.T, w *repaired) { w.connect(t); w.elsewhere("azure-eastus2") },
-			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "if nobody needs the endpoint there, delete it with Client.Disconnect", func(t *testing.T, w *repaired) {
+			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "if the endpoint is not needed in that node group, delete the endpoint with Client.Disconnect", func(t *testing.T, w *repaired) {
 				here := w.spec
 				w.spec.NodeGroup.Cluster = w.cluster.ClusterID
 				disconnect(t, w)
@@ -351,7 +351,7 @@ func TestInspectSaysWhenToCallSupport(t *testing.T) {
 		stuck, word string
 		patience    string
 	}{
-		"pending":  {"PENDING", "Pending", "wait until it is Active"},
+		"pending":  {"PENDING", "Pending", "wait until the endpoint is Active"},
 		"deleting": {"DELETING", "Deleting", "delete the endpoint from both clouds"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -384,7 +384,7 @@ func TestInspectSaysWhenToCallSupport(t *testing.T) {
 				if got := remedy(time.Time{}); !strings.HasPrefix(got, test.patience) {
 					t.Errorf("at first: %q, want %q", got, test.patience)
 				}
-				if got, want := remedy(start.Add(-time.Hour)), "the status has been "+test.word+" for 1h0m, and 10m is usually enough"; !strings.Contains(got, want) {
+				if got, want := remedy(start.Add(-time.Hour)), "the status has been "+test.word+" for 1h0m, although it usually changes within 10m"; !strings.Contains(got, want) {
 					t.Errorf("as the caller knows: %q, want %q", got, want)
 				}
 				time.Sleep(10*time.Minute - time.Since(start))

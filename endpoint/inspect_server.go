@@ -133,11 +133,11 @@ func (in *inspecting) checkServer() Check {
 	case s.foreign != nil:
 		return failed(name, fmt.Sprintf("%s responds with %q, which is not a MySQL greeting", in.dialled, s.foreign), remedyOther)
 	case s.version == "" && timedOut:
-		return failed(name, in.dialled+" accepts connections, but sends no MySQL greeting", remedyOther+"; if not, check in the TiDB Cloud console whether the cluster is overloaded")
+		return failed(name, in.dialled+" accepts connections, but sends no MySQL greeting", remedyOther+". If you find none, check in the TiDB Cloud console whether the cluster is overloaded")
 	case s.version == "":
 		return failed(name, in.dialled+" accepts connections and closes them without a greeting", "check in the TiDB Cloud console whether the cluster is restarting; if it is not, "+remedyOther)
 	case s.err == nil:
-		return failed(name, fmt.Sprintf("the server %q does not offer TLS", s.version), "do not send a password to this server, because TiDB Cloud does offer TLS; "+remedyOther)
+		return failed(name, fmt.Sprintf("the server %q does not offer TLS", s.version), "do not send a password to this server, because a TiDB Cloud cluster would offer TLS; "+remedyOther)
 	}
 	return failed(name, fmt.Sprintf("the server %q sends a greeting, but the TLS handshake fails: %v", s.version, s.err),
 		"check for a firewall or proxy that inspects TLS traffic, and exempt "+failure.Text(in.dialled)+" from it")
@@ -163,11 +163,11 @@ func (in *inspecting) checkCertificate(s greeted) Check {
 			return failed(name, found+", which is not valid at this time: "+err.Error(), "check the clock of this machine; if it is correct, "+failure.Text(supportTicket(in.group)))
 		}
 		return failed(name, found+", which was not issued by the specified CA: "+err.Error(),
-			`use the "CA cert" file from the cluster's connection dialog as the CA certificate; if your own organization issued the certificate, configure your proxy to bypass `+failure.Text(in.dialled))
+			`use the "CA cert" file from the cluster's connection dialog as the CA certificate. If your own organization issued the server's certificate, configure your proxy to bypass `+failure.Text(in.dialled))
 	}
 	if host := in.here.Host; host != "" && leaf.VerifyHostname(host) != nil {
 		return failed(name, found+", not for "+host,
-			"connect with a host name that the certificate covers, and add a private DNS zone record that points that name to "+failure.Text(in.endpointAddress())+"; if that is not possible, configure the driver to verify only the issuer (VERIFY_CA), and "+failure.Text(supportTicket(in.group)))
+			"connect with a host name that the certificate covers, and add a private DNS zone record that maps the name to "+failure.Text(in.endpointAddress())+". If you cannot do so, configure the driver to verify only the issuer (VERIFY_CA), and "+failure.Text(supportTicket(in.group)))
 	}
 	return passed(name, found)
 }

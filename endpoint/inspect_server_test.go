@@ -61,7 +61,7 @@ func TestInspectServer(t *testing.T) {
 	}{
 		"right":               {server: greeter.Dial, outcome: endpoint.OutcomePassed, found: `"8.0.11-TiDB-v8.5.0" with TLS 1.3, a certificate issued by `},
 		"right, without a CA": {server: greeter.Dial, withoutCA: true, outcome: endpoint.OutcomePassed, found: "its issuer is not verified, because no CA certificate was provided"},
-		"another name":        {server: greeter.Dial, names: []string{"*.example.com", "10.0.0.4"}, found: "for *.example.com, 10.0.0.4, not for tidb-", remedy: "private DNS zone record that points that name to 10.0.0.4"},
+		"another name":        {server: greeter.Dial, names: []string{"*.example.com", "10.0.0.4"}, found: "for *.example.com, 10.0.0.4, not for tidb-", remedy: "private DNS zone record that maps the name to 10.0.0.4"},
 		"another name, no CA": {server: greeter.Dial, names: []string{"example.com"}, withoutCA: true, found: "not for tidb-", remedy: "VERIFY_CA"},
 		"many names":          {server: greeter.Dial, names: strings.Fields("a b c d e f g"), found: "for a, b, c, d, e, 2 more, not for", remedy: "support ticket"},
 		"another issuer":      {server: greeter.Dial, otherIssuer: true, found: "which was not issued by the specified CA", remedy: "bypass 10.0.0.4:4000"},

@@ -193,7 +193,7 @@ func TestInspectTheClouds(t *testing.T) {
 		found   string
 	}{
 		"nothing there": {func(*testing.T, *world) {}, expected{endpoint.CheckNameProvisioned: failed, endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped, endpoint.CheckNameSpec: skipped,
-			endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameActive: skipped, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "there is no such private endpoint; create it"},
+			endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameActive: skipped, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "there is no such private endpoint; create the private endpoint"},
 		"not accepted": {func(t *testing.T, w *world) { w.create(t) },
 			expected{endpoint.CheckNameActive: failed, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "Not registered; accept the endpoint; Client.Connect accepts it"},
 		"discovered": {func(t *testing.T, w *world) { w.create(t); time.Sleep(time.Hour) },

@@ -32,8 +32,10 @@ import (
 // former spec counts as the one that was created. Unless the spec has a complete EndpointID, a subnet
 // in another resource group changes the ID too.
 //
-// After the removal has finished, another call with that state checks with a single read that the
-// endpoint is still gone. So store an empty state before you connect the endpoint again.
+// The state of a removal contains reads that found no endpoint. If you connect the endpoint again and
+// the result of that call is lost, another removal with the old state can miss the new endpoint. So
+// after a removal, store an empty state before you call Reconcile. To cancel an unfinished removal, wait
+// for it to finish first.
 //
 // Azure denies all access to a deleted resource group if the credential's role was assigned there. A
 // recorded endpoint then counts as deleted if TiDB Cloud reports a problem with its registration or
@@ -97,7 +99,7 @@ func (s *removalState) warn(text string) {
 
 // keepRegistration warns about a registration that a successor of its endpoint may use.
 func (s *removalState) keepRegistration(id, endpoint string) {
-	s.warn("registration " + id + " was not deleted, because another private endpoint now has the ID " + endpoint + "; if that endpoint does not need the registration, delete it in TiDB Cloud")
+	s.warn("registration " + id + " was not deleted, because another private endpoint now has the ID " + endpoint + ". Delete the registration in TiDB Cloud unless that endpoint needs it")
 }
 
 // withWarning adds the warnings to the error that ends a removal.
@@ -126,10 +128,10 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	if err != nil {
 		return state, true, err
 	}
-	if run.owned = owned; owned != nil {
-		if run.required = owned.requiredRegistration(spec); owned.Cleanup {
-			run.goal = cleaningUp()
-		}
+	if run.owned = owned; owned != nil && owned.Cleanup {
+		run.goal = cleaningUp()
+	} else if owned != nil && owned.former(spec) {
+		run.recorded = owned.Registration
 	}
 	if state.Removing != target.fingerprint() {
 		state = state.restart(target)
@@ -144,7 +146,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	switch {
 	case err == nil && state.Result.Action == ActionNone:
 		if run.hidden {
-			state.warn("Azure denies access to " + run.resource() + ", so the endpoint was assumed to be deleted; if its resource group still exists, delete the private endpoint there")
+			state.warn("Azure denies access to " + run.resource() + ", so the private endpoint is assumed to have been deleted. If its resource group still exists, delete the private endpoint from that group")
 		}
 		switch {
 		case owned != nil && owned.Cleanup:
@@ -193,15 +195,16 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	// If the result of the acceptance was lost, a registration that the successor does not use may be ours.
 	unused := registration.Status.registered() && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
 	mine := registration.Status.registered() && registration.ID == owned.Registration || unused && owned.Registration == ""
+	sameInterface := owned.Interface != "" && strings.EqualFold(owned.Interface, lastSegment(now.endpoint.NetworkInterfaceID))
 	switch {
-	case uniqueInterface(owned.Interface) && strings.EqualFold(owned.Interface, lastSegment(now.endpoint.NetworkInterfaceID)):
+	case sameInterface && (uniqueInterface(owned.Interface) || v.targets && now.endpoint.SubnetID.Equal(owned.Spec.SubnetID)):
 		found, _ := describe(v.differences())
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it has changed since it was last reconciled: " + found)
 	case v.described(), now.ServiceGone && len(v.ofSpec) == 0:
-		s.warn("private endpoint " + r.resource() + " was not deleted, because it was re-created since it was last reconciled; if nobody needs it, delete it")
+		s.warn("private endpoint " + r.resource() + " was not deleted, because it has been re-created since the last reconciliation. Delete it if it is not needed")
 	}
 	if registration.Status.registered() && !v.targets || mine && v.defect == defectOutdated {
-		owned.Cleanup = true
+		owned.Cleanup, owned.Registration = true, registration.ID
 		return true
 	}
 	if mine || unused {

@@ -82,16 +82,7 @@ func (o ownedEndpoint) target(current Spec) Spec {
 	return spec
 }
 
-// requiredRegistration returns the only registration that the endpoint may have when it is deleted, or
-// "" for any. It identifies a former endpoint whose interface has a name that a successor can reuse.
-func (o ownedEndpoint) requiredRegistration(current Spec) string {
-	if !o.former(current) || uniqueInterface(o.Interface) {
-		return ""
-	}
-	return o.Registration
-}
-
 // atGroupOf reports whether the endpoint is known to be at the node group of a spec.
 func (o ownedEndpoint) atGroupOf(spec Spec) bool {
-	return spec.sameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
+	return spec.NodeGroup.Cluster != "" && spec.sameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
 }

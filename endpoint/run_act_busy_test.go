@@ -185,7 +185,7 @@ func TestLateCloudIsToldByEveryVerb(t *testing.T) {
 					}
 					told := 0
 					for _, e := range w.events {
-						if strings.Contains(e.Message, test.want) && strings.Contains(e.Message, "usually enough") {
+						if strings.Contains(e.Message, test.want) && strings.Contains(e.Message, "usually changes within") {
 							told++
 						}
 					}

@@ -82,7 +82,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	case r.Deleted.unregister && !connection.Status.registered():
 		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:
-		return "it is unknown whether TiDB Cloud has deleted registration " + connection.ID + ", and the private endpoint remains in Azure", true
+		return "the private endpoint remains in Azure, and it is unknown whether TiDB Cloud has deleted registration " + connection.ID, true
 	case judge(r.spec, r.service.Snapshot(), e, r.Paired).ready:
 		return "nothing was deleted, and the connection still works", false
 	}

@@ -82,7 +82,7 @@ func (r *run) interrupted(action Action, err error) error {
 			state = "the cluster was " + string(service.ClusterState)
 			break
 		}
-		remedy = "[{call again} to continue waiting; if the service stays Creating for much longer than 5 minutes, " + failure.Text(supportTicket(service.NodeGroup)) + "]"
+		remedy = "[{call again} to continue waiting; if the service remains in the Creating state for much longer than 5 minutes, " + failure.Text(supportTicket(service.NodeGroup)) + "]"
 	case ActionWaitForEndpoint:
 		fault.Origin, state = OriginAzure, "the private endpoint was "+string(endpoint.ProvisioningState)
 	case ActionWaitUntilActive:
@@ -166,7 +166,7 @@ func (a awaited) late(remedy, state string, age time.Duration) string {
 	if limit == 0 || age <= limit {
 		return ""
 	}
-	return remedy + ": the status has been " + state + " for " + minutes(age) + ", and " + minutes(limit) + " is usually enough"
+	return remedy + ": the status has been " + state + " for " + minutes(age) + ", although it usually changes within " + minutes(limit)
 }
 
 // supportTicket returns the remedy for what only TiDB Cloud can repair.

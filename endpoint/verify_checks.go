@@ -26,15 +26,15 @@ func (v *verification) checkProvisioned() Check {
 		return skipped(name, v.unread())
 	case errors.Is(v.azureErr, privatelink.ErrNotFound) && v.listed():
 		return failed(name, "there is no such private endpoint, but TiDB Cloud shows it as "+v.here.Status.String(),
-			"check again in a minute, because either cloud may be returning stale data; if it is still missing, "+remedyAnew)
+			"check again in a minute, because either cloud may be returning stale data. If the private endpoint is still missing, "+remedyAnew)
 	case errors.Is(v.azureErr, privatelink.ErrNotFound):
-		return failed(name, "there is no such private endpoint", "create it[ with {Client.Connect}], or copy the Resource ID from its Properties page again")
+		return failed(name, "there is no such private endpoint", "create the private endpoint[ with {Client.Connect}] or, if it already exists, copy the Resource ID from its Properties page again")
 	case v.azureErr != nil:
 		return failedBy(name, v.azureErr)
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateSucceeded:
 		return passed(name, state)
 	case v.verdict.ready:
-		return passed(name, "the status of the last operation on the private endpoint is "+state+", which does not affect its connection")
+		return passed(name, "the last operation on the private endpoint has the status "+state+", but this does not affect the endpoint's connection")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateFailed, v.azure.ProvisioningState == privatelink.ProvisioningStateCanceled:
 		return failed(name, state, "repeat the creation request to repair the private endpoint[; {Client.Connect} does this]")
 	case v.azure.ProvisioningState == privatelink.ProvisioningStateDeleting && v.listed():
@@ -58,7 +58,7 @@ func (v *verification) checkTarget() Check {
 	}
 	if aliasOf(connection.ServiceID, v.service) {
 		return failed(name, "it connects to the alias "+connection.ServiceID+", and TiDB Cloud has not discovered the endpoint yet",
-			"verify again in a minute; if TiDB Cloud still does not list it, the alias belongs to another service")
+			"verify again in a minute; if TiDB Cloud still does not list the endpoint, the alias belongs to another service")
 	}
 	found := "it connects to " + connection.ServiceID
 	if connection.ServiceID == "" {
@@ -108,7 +108,7 @@ func (v *verification) checkConnection() Check {
 		return failed(name, strings.TrimSuffix(string(connection.Status)+": "+connection.Description, ": "), remedyAnew)
 	case connection.Status == privatelink.ConnectionStatusPending && v.here.Status == StatusActive:
 		return failed(name, "Pending, while TiDB Cloud shows the endpoint as Active",
-			"check again in a minute, because either cloud may be returning stale data; if the problem persists, the private endpoint was replaced: "+remedyAnew)
+			"check again in a minute, because either cloud may be returning stale data. If the problem persists, the private endpoint was replaced. In that case, "+remedyAnew)
 	case connection.Status == privatelink.ConnectionStatusPending, connection.Status == privatelink.ConnectionStatusApproved:
 		return passed(name, string(connection.Status))
 	}
@@ -128,7 +128,7 @@ func (v *verification) checkService() Check {
 		return failed(name, v.service.Status.String(), failure.Text(supportTicket(v.service.NodeGroup)))
 	}
 	return failed(name, v.service.Status.String(), cmp.Or(failure.Text(v.service.overdue(time.Now())),
-		"wait until the endpoint service is Active[ with {EndpointService.WaitUntilActive} or {Client.Connect}], which takes 3 to 5 minutes for a new cluster"))
+		"wait until the endpoint service is Active[ (use {EndpointService.WaitUntilActive} or {Client.Connect})]. Activation takes 3 to 5 minutes for a new cluster"))
 }
 
 func (v *verification) checkElsewhere() Check {
@@ -156,7 +156,7 @@ func (v *verification) remedyElsewhere(there NodeGroupID) Advice {
 	if v.registered() {
 		return "delete the registration in the other node group[ with {Endpoint.Unregister}], because the endpoint is registered in this node group"
 	}
-	return "specify that node group[ with {Spec.NodeGroup}] if it is the intended one; otherwise, if nobody needs the endpoint there, delete it[ with {Client.Disconnect}] and create it again[ with {Client.Connect}] for " + failure.Text(v.group.String())
+	return "specify that node group[ with {Spec.NodeGroup}] if you intended to use it. Otherwise, if the endpoint is not needed in that node group, delete the endpoint[ with {Client.Disconnect}] and create it again[ with {Client.Connect}] for " + failure.Text(v.group.String())
 }
 
 func (v *verification) checkTiDBCloud() Check {
@@ -165,7 +165,7 @@ func (v *verification) checkTiDBCloud() Check {
 	case v.idErr != nil:
 		return skipped(name, v.unread())
 	case v.registered():
-		return skipped(name, "the endpoint is "+v.here.Status.String()+" in this node group already")
+		return skipped(name, "the endpoint is already "+v.here.Status.String()+" in this node group")
 	case v.hereErr != nil, v.here.Status == StatusFailed, v.here.Status == StatusDeleting:
 		return v.failedHere(name)
 	case !v.validated:
@@ -183,7 +183,7 @@ func (v *verification) failedHere(name CheckName) Check {
 	case v.hereErr != nil:
 		return failedBy(name, v.hereErr)
 	case v.here.Status == StatusFailed:
-		return failed(name, strings.TrimSuffix("the endpoint is already Failed in this node group: "+v.here.Message, ": "), remedyAnew)
+		return failed(name, strings.TrimSuffix("the endpoint is already registered in this node group, with the status Failed: "+v.here.Message, ": "), remedyAnew)
 	}
 	return failed(name, "the endpoint is being deleted from this node group", cmp.Or(failure.Text(v.here.overdue(v.since, time.Now())), remedyAnew))
 }

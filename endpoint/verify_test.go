@@ -48,9 +48,9 @@ func TestVerify(t *testing.T) {
 			if err := w.create(t).Accept(t.Context(), nil); err != nil {
 				t.Fatal(err)
 			}
-		}, want{endpoint.CheckNameTiDBCloud: skipped}, "Pending in this node group already"},
+		}, want{endpoint.CheckNameTiDBCloud: skipped}, "already Pending in this node group"},
 		"active": {func(t *testing.T, w *world, in *typed) { w.connect(t) },
-			want{endpoint.CheckNameTiDBCloud: skipped}, "Active in this node group already"},
+			want{endpoint.CheckNameTiDBCloud: skipped}, "already Active in this node group"},
 		"malformed ID": {func(t *testing.T, w *world, in *typed) { in.resourceID = "tidb" },
 			want{endpoint.CheckNameResourceID: failed, endpoint.CheckNameProvisioned: skipped, endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped,
 				endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameElsewhere: skipped, endpoint.CheckNameTiDBCloud: skipped}, "not a valid Azure resource ID"},
@@ -108,7 +108,7 @@ func TestVerify(t *testing.T) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour)
-		}, want{endpoint.CheckNameTiDBCloud: failed}, "already Failed in this node group: no quota left"},
+		}, want{endpoint.CheckNameTiDBCloud: failed}, "in this node group, with the status Failed: no quota left"},
 		"replaced behind TiDB Cloud's back": {func(t *testing.T, w *world, in *typed) {
 			w.connect(t)
 			poller, err := w.azure.BeginDeletePrivateEndpoint(t.Context(), w.spec.EndpointID, nil)

@@ -55,7 +55,7 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	case http.StatusPreconditionFailed:
 		return remedyConflict
 	case http.StatusTooManyRequests:
-		return "Azure is throttling requests; wait for the time in the Retry-After header, then try again"
+		return "Azure is throttling requests; try again after the delay specified in the Retry-After header"
 	}
 	if reply.StatusCode >= 500 {
 		return "try again later"
@@ -117,11 +117,11 @@ func remedyByCode(code string) failure.Advice {
 	case failure.CodeRegionNotAllowed:
 		return "no role can lift this restriction; use a subscription that is allowed to deploy to the cluster's region, or ask Azure support for access to the region"
 	case failure.CodeDenyAssignment:
-		return "no role overrides a deny assignment; ask the owner of the deployment stack or managed application that created it to make the change, or to exclude your identity from the deny settings"
+		return "no role overrides a deny assignment. Find the deployment stack or managed application that created the assignment. Ask its owner to make the change for you or to exclude your identity from the deny settings"
 	case failure.CodeSubscriptionDisabled:
 		return "reactivate the subscription on its page in the Azure portal, or use another subscription"
 	case failure.CodeAPIVersionUnsupported:
-		return "in Go, set APIVersion in the client options to a Microsoft.Network version that the error lists; if the error does not list the region, use a region that supports private endpoints"
+		return "in Go, set APIVersion in the client options to one of the Microsoft.Network versions listed in the error. If the error does not list your region, use a region that supports private endpoints"
 	}
 	switch code {
 	// The references of a new endpoint.
@@ -162,7 +162,7 @@ func remedyByCode(code string) failure.Advice {
 	case "CannotChangeSubnetOnExistingPrivateEndpoint", "CannotChangePrivateLinkConnectionOnPrivateEndpoint":
 		return "delete and re-create the private endpoint, or choose a different name"
 	case "PrivateEndpointAlreadyExists":
-		return "check whether the endpoint exists; if it does not, wait and try again, because Azure can reserve the name for 20 minutes or more after a deletion, or another request may be creating it"
+		return "check whether the endpoint exists. If it does not, wait and try again. Azure can reserve the name for 20 minutes or more after a deletion, or another request may be creating the endpoint"
 	case "PreconditionFailed", "PreconditionFailedEtagMismatch":
 		return remedyConflict
 	case "AnotherOperationInProgress", "RetryableErrorDueToAnotherOperation", "ReferencedResourceNotProvisioned":
@@ -182,7 +182,7 @@ func remedyByCode(code string) failure.Advice {
 	case "ScopeLocked":
 		return remedyLocked
 	case "TooManyRequests", "SubscriptionRequestsThrottled":
-		return "Azure is throttling requests; wait for the time in the Retry-After header, then try again"
+		return "Azure is throttling requests; try again after the delay specified in the Retry-After header"
 	}
 	return ""
 }

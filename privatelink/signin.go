@@ -64,7 +64,7 @@ func newSignInError(err error) *signInError {
 		e.uncertain = unreachable
 		e.temporary, e.advice = true, "check your Azure credential, network connection, proxy settings and CA certificates (SSL_CERT_FILE), then try again"
 	default:
-		e.advice = "run az login, or set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET, or use a managed identity"
+		e.advice = "run az login, use a managed identity, or set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET"
 	}
 	return e
 }
@@ -104,7 +104,7 @@ func remedyForSignIn(codes []int) failure.Advice {
 		case 90002:
 			return "check the credential's tenant ID"
 		case 700016, 7000229:
-			return "check the credential's client ID and tenant ID, and that the application has a service principal in that tenant"
+			return "check the credential's client ID and tenant ID, and make sure that the application has a service principal in that tenant"
 		case 7000112:
 			return "ask an administrator of the tenant to enable the application"
 		case 700027:
@@ -119,7 +119,7 @@ func remedyForSignIn(codes []int) failure.Advice {
 			return "ask an administrator of the tenant which Conditional Access policy blocks the sign-in"
 		}
 	}
-	return "check the credential's tenant ID and client ID, and that its secret, certificate or sign-in has not expired"
+	return "check the credential's tenant ID and client ID, and make sure that its secret, certificate or sign-in has not expired"
 }
 
 // signInResponse returns the HTTP response behind a credential's error, if there is one.

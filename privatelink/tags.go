@@ -32,13 +32,13 @@ func checkTags(tags map[string]string) error {
 		case name == "":
 			return failure.InvalidArgument("tags", name, "a tag name is empty", "give the tag a name or remove it")
 		case strings.ContainsAny(name, notInTagNames) || strings.ContainsFunc(name, unicode.IsControl):
-			return failure.InvalidArgument("tags", name, "the tag name contains a character that Azure does not allow", "remove control characters and any of "+notInTagNames)
+			return failure.InvalidArgument("tags", name, "the tag name contains a character that Azure does not allow", "remove all control characters and the following characters: "+notInTagNames)
 		case utf8.RuneCountInString(name) > maxTagNameLength:
 			return failure.InvalidArgument("tags", name, "the tag name is too long", fmt.Sprintf("use at most %d characters", maxTagNameLength))
 		case utf8.RuneCountInString(tags[name]) > maxTagValueLength:
 			return failure.InvalidArgument("tags", name, "the tag value is too long", fmt.Sprintf("use at most %d characters", maxTagValueLength))
 		case again:
-			return failure.InvalidArgument("tags", name, fmt.Sprintf("the tag name duplicates %q, because Azure ignores case", other), "remove one of the two tags")
+			return failure.InvalidArgument("tags", name, fmt.Sprintf("the tag name duplicates %q (Azure tag names are case-insensitive)", other), "remove one of the two tags")
 		}
 	}
 	return nil

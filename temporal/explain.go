@@ -15,7 +15,7 @@ import (
 const (
 	opContact = "contact fleet"
 	// stuckRemedy applies to a workflow that the current workers cannot run.
-	stuckRemedy = "deploy workers that can run the workflow (its history shows the failure); if no worker can run it, terminate the workflow and call Set, which recovers the fleet"
+	stuckRemedy = "find the failure in the workflow's history, and deploy workers that can run the workflow. If no worker can run it, terminate the workflow and call Set to recover the fleet"
 )
 
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.

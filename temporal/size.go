@@ -73,7 +73,7 @@ func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
 
 func tooLarge(op, found, remedy string) error {
 	return &endpoint.Error{
-		Op: op, Found: found + ", and a Temporal payload has room for " + megabytes(maxPayload-spare),
+		Op: op, Found: found + ", but a Temporal payload is limited to " + megabytes(maxPayload-spare),
 		Remedy: remedy, Err: endpoint.ErrInvalidArgument,
 	}
 }

@@ -58,7 +58,7 @@ func (change clusterChange) judge(op string, cluster Cluster) outcome[Cluster] {
 }
 
 func (change clusterChange) lost(op, clusterID, found string, cause error) *Error {
-	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster " + found + " before it became " + string(change.after),
+	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster did not become " + string(change.after) + " because it " + found,
 		Remedy: "check who deleted the cluster", Err: errors.Join(ErrFailed, cause)}
 }
 

@@ -114,7 +114,7 @@ func TestClusterChangesRefused(t *testing.T) {
 		if _, err := client.BeginDeleteCluster(t.Context(), id, nil); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := poller.PollUntilDone(t.Context(), &runtime.PollUntilDoneOptions{Frequency: time.Second}); !errors.Is(err, tidbcloud.ErrFailed) || !strings.Contains(err.Error(), "changed to DELETING before") {
+		if _, err := poller.PollUntilDone(t.Context(), &runtime.PollUntilDoneOptions{Frequency: time.Second}); !errors.Is(err, tidbcloud.ErrFailed) || !strings.Contains(err.Error(), "because it changed to DELETING") {
 			t.Errorf("%s of a cluster that is deleted: %v", change.path, err)
 		}
 	}

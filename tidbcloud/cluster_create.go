@@ -71,7 +71,7 @@ func judgeCreatedCluster(op string, cluster Cluster) outcome[Cluster] {
 }
 
 func clusterLost(op, clusterID, found string, cause error) *Error {
-	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster " + found + " before it became ACTIVE",
+	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster did not become ACTIVE because it " + found,
 		Remedy: "check who deleted the cluster, then create it again", Err: errors.Join(ErrFailed, cause)}
 }
 

@@ -74,7 +74,7 @@ func (update ClusterUpdate) body(op string) (body clusterUpdateBody, err error) 
 		body.TidbNodeSetting = &TidbNodeSetting{NodeSpecKey: tidb.NodeSpecKey}
 		for _, group := range tidb.TidbNodeGroups {
 			if group.NodeCount < 0 {
-				return body, refuse(fmt.Sprintf("invalid NodeCount %d", group.NodeCount), "use at least 1, or 0 to keep the current count")
+				return body, refuse(fmt.Sprintf("invalid NodeCount %d", group.NodeCount), "use a positive number, or use 0 to keep the current count")
 			}
 			body.TidbNodeSetting.TidbNodeGroups = append(body.TidbNodeSetting.TidbNodeGroups,
 				NodeGroup{TidbNodeGroupID: group.TidbNodeGroupID, NodeCount: group.NodeCount, NodeSpecKey: group.NodeSpecKey})

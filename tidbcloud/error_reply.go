@@ -50,7 +50,7 @@ func remedyByCode(code int) failure.Advice {
 	case rpcAlreadyExists:
 		return "use the existing resource, or delete it first"
 	case rpcResourceExhausted:
-		return "if you hit the rate limit, wait a minute and try again; if you hit a quota, delete unused resources or ask TiDB Cloud support to raise it"
+		return "if you exceeded the rate limit, wait a minute and try again. If you exceeded a quota, delete unused resources or ask TiDB Cloud support to raise the quota"
 	case rpcFailedPrecondition:
 		return "wait until the resource is ACTIVE or fix the reported problem, then try again"
 	case rpcAborted:
@@ -69,9 +69,9 @@ func remedyForbidden(op call) failure.Advice {
 	remedy := failure.Advice("use an API key with the Organization Owner or Project Owner role in the organization that owns the resource")
 	switch {
 	case op.method != http.MethodGet:
-		return remedy + "; if the key has that role, check in the TiDB Cloud console whether the cluster was deleted or whether this operation is temporarily disabled in the API"
+		return remedy + ". If the key already has one of these roles, check in the TiDB Cloud console whether the cluster was deleted or whether this operation is temporarily disabled in the API"
 	case op.about.ClusterID != "":
-		return remedy + "; if the key has that role, check in the TiDB Cloud console whether the cluster was deleted"
+		return remedy + ". If the key already has one of these roles, check in the TiDB Cloud console whether the cluster was deleted"
 	}
 	return remedy
 }
@@ -102,7 +102,7 @@ func remedyForReply(op call, resp *http.Response, code int) failure.Advice {
 			return "fix the reported problem in the request, then try again"
 		}
 		// A failed precondition and an exceeded quota can have the same status and code.
-		return "fix the reported problem in the request, or wait until the resource is ACTIVE, then try again"
+		return "either fix the reported problem in the request or wait until the resource is ACTIVE; then try again"
 	}
 	lost := status >= 500 || status == http.StatusRequestTimeout
 	switch {

@@ -169,7 +169,7 @@ func parseChallenge(value string) (*digest.Challenge, error) {
 		challenge.QOP[i] = strings.TrimSpace(challenge.QOP[i])
 	}
 	if !challenge.SupportsQOP("auth") {
-		return nil, fmt.Errorf("qop %q does not include auth", strings.Join(challenge.QOP, ","))
+		return nil, fmt.Errorf("the HTTP Digest challenge offers qop %q, but \"auth\" is required", strings.Join(challenge.QOP, ","))
 	}
 	if challenge.Nonce == "" {
 		return nil, errors.New("the nonce is missing")

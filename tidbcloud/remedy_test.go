@@ -21,7 +21,7 @@ func TestRemedies(t *testing.T) {
 		{400, 6, "use the existing resource"},
 		{409, 6, "use the existing resource"},
 		{400, 7, "Organization Owner"},
-		{400, 8, "hit a quota"},
+		{400, 8, "exceeded a quota"},
 		{400, 9, "wait until the resource is ACTIVE"},
 		{412, 9, "wait until the resource is ACTIVE"},
 		{409, 10, "at the same time"},

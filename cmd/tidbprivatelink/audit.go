@@ -52,10 +52,10 @@ func (a *app) audit() *cobra.Command {
 		use: "audit", short: "Find orphaned, broken and duplicate endpoints", args: endpoints(0, 0),
 		long: `Find orphaned, broken and duplicate private endpoints in Azure and TiDB Cloud.
 
-The audit reports private endpoints that are not registered in TiDB Cloud, registrations whose
-private endpoint no longer exists or has a different IP address, endpoints that no longer carry traffic,
-and subnets with more than one endpoint for the same service. Each finding shows whether the
-endpoint is safe to delete and how to fix the problem. The audit changes nothing.
+The audit reports private endpoints that are not registered in TiDB Cloud or no longer carry
+traffic. It also reports registrations whose private endpoint no longer exists or has a different
+IP address. Subnets with more than one endpoint for the same service are reported too. Each finding
+shows whether the endpoint is safe to delete and how to fix the problem. The audit changes nothing.
 
 If you select clusters, only their endpoints are reported. An audit of all clusters also finds the
 endpoints of deleted clusters. With "-o name", only endpoints that are safe to delete are printed.

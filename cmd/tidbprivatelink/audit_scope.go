@@ -29,7 +29,7 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 		return scope, nil, err
 	}
 	if err != nil {
-		warnings = append(warnings, "other subscriptions were not audited because listing the endpoints of all clusters failed: "+s.words.problems(err)[0].text)
+		warnings = append(warnings, "other subscriptions were not audited because the endpoints of some or all clusters could not be listed: "+s.words.problems(err)[0].text)
 	}
 	for _, text := range orDefault(subscriptions, s.defaults.subscription) {
 		scope.SubscriptionIDs = append(scope.SubscriptionIDs, failure.Pasted(text))

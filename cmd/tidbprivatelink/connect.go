@@ -22,9 +22,10 @@ accepts it in TiDB Cloud, and waits until it is Active. This takes about 6 minut
 be in the same region as the cluster.
 
 The command is idempotent. Run it again to resume after an interruption, or run it on an existing
-private endpoint to register that endpoint with TiDB Cloud. It fails if the existing endpoint has a
-different subnet, IP address or network interface name than you specify. If its tags differ, the
-command prints a warning, or applies them if you pass --update-tags.`,
+private endpoint to register that endpoint with TiDB Cloud. The command fails if the existing
+endpoint's subnet, IP address or network interface name differs from the value that you specify.
+If the endpoint's tags differ from the tags that you specify, the command prints a warning. To
+apply your tags instead, pass --update-tags.`,
 		also: []string{"create", "add", "new", "apply"},
 		examples: []string{
 			"# Connect a subnet to the cluster named prod", `connect orders --cluster prod --subnet "$SUBNET_ID"`,

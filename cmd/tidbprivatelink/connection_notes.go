@@ -44,7 +44,7 @@ Azure drops idle connections, so limit the pool's idle time:
 		return fmt.Sprintf(`Import the CA certificate into your trust store:
   keytool -importcert -noprompt -alias tidb -file %s -keystore TRUST_STORE
 Azure drops idle connections. With HikariCP, set keepaliveTime=120000.
-This URL is for MySQL Connector/J. MariaDB Connector/J 2.7 and earlier accept it, but do not use TLS unless you add &useSsl=true.
+This URL is for MySQL Connector/J. MariaDB Connector/J 2.7 and earlier also accept the URL, but those versions do not use TLS unless you add &useSsl=true.
 `, shellWord(ca))
 	case endpoint.FormatPython:
 		return "This code requires mysqlclient 2.2 or later. The python3-mysqldb package in Debian 12 is too old, so on Debian 12 use --format " + slug(endpoint.FormatPyMySQL) + ".\n" + notePython
@@ -69,7 +69,7 @@ func (m machine) clientNote(ctx context.Context) string {
 }
 
 // noteInClear explains the risk of a client that does not enforce TLS.
-const noteInClear = "Without enforcement, a server that impersonates the cluster can turn off TLS and read your password and queries.\n"
+const noteInClear = "If TLS is not enforced, a server that impersonates the cluster can turn off encryption and read your password and queries.\n"
 
 const notePython = "Azure drops idle connections. With SQLAlchemy, set pool_pre_ping=True and pool_recycle=180.\n"
 

@@ -53,7 +53,7 @@ func (f *stringFlags) register(flags *pflag.FlagSet) {
 	flags.StringVar(&f.ca, "ca", "", "Path to the cluster's CA certificate `file` (default ca.pem)")
 	flags.StringVar(&f.trustStore, "trust-store", "", "Path to the Java trust store `file` that contains the CA certificate (jdbc format only)")
 	flags.BoolVar(&f.show, "show-password", false, "Include the password, which is read from --"+passwordFileFlag+", $"+envPassword+" or a prompt, in that order")
-	flags.StringVar(&f.passwordFile, passwordFileFlag, "", "Read the database password from this `file`, or - for stdin")
+	flags.StringVar(&f.passwordFile, passwordFileFlag, "", "Read the database password from this `file` (use - for stdin)")
 	flags.StringVar(&f.trustStorePassword, trustStorePasswordFileFlag, "", "Read the trust store password from this `file` (default $"+envTrustStorePassword+")")
 }
 

@@ -29,10 +29,10 @@ func (a *app) disconnect() *cobra.Command {
 		long: `Delete a private endpoint from Azure and its registration from TiDB Cloud. This drops all
 database connections that use the endpoint.
 
-The command deletes the Azure private endpoint first, then the registration, and waits until both
-are gone. If Azure denies the deletion, nothing is deleted. If the endpoint is Rejected or
-Disconnected, however, its registration is deleted first. The command is idempotent, so you can run
-it again after an interruption.
+The command normally deletes the Azure private endpoint before the registration, so nothing is
+deleted if Azure denies the request. For a Rejected or Disconnected endpoint, the order is
+reversed. In both cases, the command waits until the endpoint and the registration are deleted.
+The command is idempotent, so you can run it again after an interruption.
 
 To delete an endpoint of a deleted cluster, pass that cluster's ID with --cluster.
 

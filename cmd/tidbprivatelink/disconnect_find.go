@@ -131,7 +131,7 @@ func (n names) checkOtherClusters(ctx context.Context, s *session, id privatelin
 	for _, azure := range matches {
 		other := &endpoint.Error{
 			Op: "find endpoint", Found: fmt.Sprintf("the selected cluster has no endpoint named %s, but Azure has %s, which targets another service", id.Name, azure.ID),
-			Remedy: "to delete it, use --cluster with the ID of its cluster, even if that cluster was deleted", Err: endpoint.ErrNotFound,
+			Remedy: "to delete that endpoint, pass its cluster's ID with --cluster, even if the cluster was deleted", Err: endpoint.ErrNotFound,
 		}
 		if n.cluster == "" && slices.ContainsFunc(azure.Connections, disconnected) {
 			other.Found += " and is disconnected"

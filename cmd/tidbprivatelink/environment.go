@@ -48,7 +48,7 @@ type variable struct{ name, meaning string }
 func variables() []variable {
 	return []variable{
 		{envPublicKey, "Public key of your TiDB Cloud API key"},
-		{envPrivateKey, "Private key of your TiDB Cloud API key. On a terminal, you are prompted if it is missing."},
+		{envPrivateKey, "Private key of your TiDB Cloud API key. If this variable is not set, you are prompted for the key on a terminal."},
 		{envPrivateKeyFile, "Path to a file that contains the private key. Overrides " + envPrivateKey + "."},
 		{envCluster, "Default value of --cluster"},
 		{envNodeGroup, "Default value of --node-group. Applies only to the default cluster."},

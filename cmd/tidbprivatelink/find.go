@@ -58,7 +58,7 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	spec, err := n.find(ctx, s, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
-		err = misused("the cluster has no endpoint named %q in TiDB Cloud; pass --subnet to create it, or %s if it already exists in Azure", text, unnamed.missing)
+		err = misused("the cluster has no endpoint named %q in TiDB Cloud; to create the endpoint, pass --subnet; if it already exists in Azure, pass %s", text, unnamed.missing)
 	}
 	if err != nil {
 		return spec, err

@@ -85,19 +85,22 @@ func (a *app) fleet() *cobra.Command {
 		use: "fleet", short: "Connect, prune or delete the endpoints in a YAML file", args: endpoints(0, 0),
 		long: `Create and connect all the private endpoints that are listed in a YAML or JSON file.
 
-The command does the same as "connect" for each endpoint, and stays within the API rate limits of
-both clouds. If one endpoint fails, the others continue. Run the command again to retry the failed
-endpoints. If the tags of an existing endpoint differ from the file, the command prints a warning.
-To apply the file's tags, pass --update-tags or set "updateTags: true" at the top of the file.
+For each endpoint, the command takes the same steps as "connect". It stays within the API rate
+limits of both clouds. If one endpoint fails, the command continues with the others. Run the
+command again to retry the failed endpoints. If the tags of an existing endpoint differ from the
+tags in the file, the command prints a warning. To apply the file's tags, pass --update-tags or set
+"updateTags: true" at the top of the file.
 
-If the file sets "name", the command tags each endpoint it creates with that name. --prune deletes the
-tagged endpoints that the file no longer lists, and --delete deletes all of them. Both show a plan
-and prompt for confirmation. Neither deletes an endpoint without the fleet's tags.
+If the file sets "name", the command adds that name as a tag to each endpoint that it creates.
+--prune deletes the tagged endpoints that the file no longer lists, and --delete deletes all tagged
+endpoints. Both flags show a plan and prompt for confirmation. Endpoints that do not have the
+fleet's tags are never deleted.
 
 A fleet file can list up to 50,000 endpoints and must not exceed 32 MiB. Only the "endpoint" field
-is required. The cluster, node group, subscription, resource group and subnet come from the entry,
-then from "defaults", then from the flags, environment variables and profile. A flag that
-contradicts "defaults" is an error. This is an example of a fleet file:
+is required. If an entry omits the cluster, node group, subscription, resource group or subnet, the
+value comes from "defaults". If "defaults" also omits the value, it comes from the flags,
+environment variables or profile. A flag that contradicts "defaults" is an error. This is an
+example of a fleet file:
 
 ` + strings.TrimSuffix("  "+strings.ReplaceAll(fleetExample, "\n", "\n  "), "\n  "),
 		also: []string{"apply", "prune"},
@@ -181,7 +184,7 @@ func (o fleetOptions) checkFile(f *fleetFile) error {
 	case len(f.Endpoints) == 0 && !o.delete:
 		return usage("--file "+o.file, looksLike("the file lists no endpoints"))
 	case f.Name == "" && o.deletes():
-		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field, and use the disconnect command for endpoints that were created before the fleet had a name", o.file)
+		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field; to delete endpoints that were created while the fleet had no name, use the disconnect command", o.file)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ const (
 	maxMergeDepth  = 10_000 // of mappings that have not been read yet
 )
 
-var errTooManyValues = fmt.Errorf("the file has more than %d keys and values, and a fleet can have at most %d endpoints; split it into smaller files", maxFleetValues, maxFleet)
+var errTooManyValues = fmt.Errorf("the file has more than %d keys and values; split it into smaller files of at most %d endpoints each", maxFleetValues, maxFleet)
 
 // parseDocument returns the root of a YAML or JSON document, or nil if the text has none.
 func parseDocument(text []byte) (*yaml.Node, error) {
@@ -213,11 +213,11 @@ func (r *mappingReader) fields(node *yaml.Node) (all []field, err error) {
 func (r *mappingReader) inherited(source *yaml.Node) ([]field, error) {
 	fields, seen := r.merged[source]
 	if source.Kind != yaml.MappingNode || seen && fields == nil {
-		return nil, atLine(source.Line, "the merge key << must refer to a mapping that does not contain this key")
+		return nil, atLine(source.Line, "the merge key << must refer to a mapping, and a mapping cannot be merged into itself")
 	}
 	if !seen {
 		if r.depth == maxMergeDepth {
-			return nil, atLine(source.Line, "<< is nested more than %d levels deep", maxMergeDepth)
+			return nil, atLine(source.Line, "YAML merge keys (<<) are nested more than %d levels deep", maxMergeDepth)
 		}
 		if r.merged == nil {
 			r.merged = map[*yaml.Node][]field{}

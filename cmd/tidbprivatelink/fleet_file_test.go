@@ -54,7 +54,7 @@ func TestParseFleet(t *testing.T) {
 		"JSON comment":       {"// shop\n{\"name\": \"a\"}", nil, "Line 1 is a // comment"},
 		"non-breaking space": {"name:\u00a0a\nendpoints: []\n", nil, "Line 1 contains a non-breaking space"},
 		"truncated JSON":     {`{"endpoints": [{"endpoint": "a"`, nil, "truncated"},
-		"merge cycle":        {"endpoints:\n- &a {<<: *a}\n", nil, "that does not contain this key"},
+		"merge cycle":        {"endpoints:\n- &a {<<: *a}\n", nil, "a mapping cannot be merged into itself"},
 		"empty name":         {"name:\n", nil, "invalid name"},
 		"empty default":      {"defaults:\n  cluster:\n", nil, "line 2: cluster is empty"},
 		"default address":    {"defaults: {ip: 10.0.0.9}\n", nil, "cannot have a default"},

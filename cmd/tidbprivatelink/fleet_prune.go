@@ -45,7 +45,7 @@ func (r *fleetRun) warnOfOtherFleets() {
 		}
 	}
 	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
-		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q, so --prune or --delete with that fleet's file can still delete it", other),
+		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other),
 			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", prune.FleetTag, r.file.Name))
 	}
 }
@@ -65,14 +65,14 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		Name:           cmp.Or(n.resourceGroup, subnet.ResourceGroupName, d.resourceGroup),
 	}
 	if len(listed) == 0 && scope.ResourceGroup.SubscriptionID == "" {
-		return misused("no subscription to search for the fleet's endpoints; use --subscription, or set subscription in the file's defaults")
+		return misused("cannot search for the fleet's endpoints because no subscription is specified; use --subscription, or set \"subscription\" under \"defaults\" in the file")
 	}
 	if r.deletions, err = r.owner.Plan(ctx, scope); err != nil {
 		return err
 	}
 	for i, target := range r.deletions.Targets {
 		if errors.Is(target.Err, prune.ErrOtherCluster) {
-			r.deletions.Targets[i].Err = fmt.Errorf("%w (%s); pass --all-clusters to delete it, unless another fleet has the same name", target.Err, target.Spec.NodeGroup.Cluster)
+			r.deletions.Targets[i].Err = fmt.Errorf("%w (%s); to delete the endpoint, check that no other fleet has the same name, then pass --all-clusters", target.Err, target.Spec.NodeGroup.Cluster)
 		}
 	}
 	if o := r.options; (o.dryRun || !o.yes) && r.checkLimit() == nil { // somebody will review the plan
@@ -83,13 +83,13 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		adopted = append(adopted, id.Name)
 	}
 	if len(adopted) > 0 {
-		r.warn(adopted, "listed in the file but not created by this fleet, so not deleted", "to delete such an endpoint, use the disconnect command")
+		r.warn(adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
 	}
 	for _, id := range r.deletions.Orphans {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; to confirm that the endpoint is missing and delete the registration, use the audit command", id))
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration", id))
 	}
 	for _, subscription := range r.deletions.Unsearched {
-		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; any of the fleet's endpoints that you cannot read in that subscription will not be deleted", subscription))
+		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 			if spec.NodeGroup.ID != "" {
 				line = append(line, "--node-group", spec.NodeGroup.ID)
 			}
-			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s was interrupted, so its registration may remain; to finish it, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
+			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s was interrupted, so the endpoint's registration may remain; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
 		}
 	}
 	return views

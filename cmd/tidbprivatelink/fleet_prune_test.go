@@ -207,7 +207,7 @@ func TestFleetReportsAnInterruptedDeletion(t *testing.T) {
 		ctx, cancel := context.WithCancelCause(f.Context())
 		time.AfterFunc(2*time.Second, func() { cancel(errInterrupted) })
 		r := call(ctx, nil, shop("a"), "fleet", "-f", "-", "--prune", "--yes", "--simulator="+f.state)
-		_, command, found := strings.Cut(r.log, "to finish it, run: "+name)
+		_, command, found := strings.Cut(r.log, "to finish the deletion, run: "+name)
 		if r.code != exitInterrupted || !found {
 			f.Fatalf("%+v", r)
 		}

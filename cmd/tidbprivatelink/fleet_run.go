@@ -165,7 +165,7 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 		}
 	}
 	if differing := s.progress.fleet.otherTags; len(differing) > 0 {
-		r.warn(differing, "the tags in Azure differ from the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
+		r.warn(differing, "the tags in Azure differ from the tags in the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
 	}
 	return snapshots, errs
 }

@@ -38,7 +38,7 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 			n.flags(flags)
 			w.flags(flags)
 			flags.StringVar(&ca, "ca", "", "Verify the server's certificate against the CA certificate in this `file`")
-			flags.StringVar(&since, "since", "", "`Time` when the endpoint was accepted or its deletion started, such as 2026-01-02T15:04:05Z. Used to detect a stuck operation.")
+			flags.StringVar(&since, "since", "", "`Time` when the endpoint was accepted or its deletion started, such as 2026-01-02T15:04:05Z. The command uses this time to detect a stuck operation.")
 		},
 		check: func() (err error) {
 			if since != "" {

@@ -204,7 +204,7 @@ func (w *wish) allFlags(flags *pflag.FlagSet) {
 	w.flags(flags)
 	flags.StringVar(&w.message, "message", "", "Connection request `message` for TiDB Cloud, up to 140 characters")
 	flags.Var((*tagsValue)(&w.tags), "tag", "Azure tag to set on a new endpoint, as `key=value` (repeatable)")
-	flags.BoolVar(&w.updateTags, "update-tags", false, "Also apply --tag to an existing endpoint, without interrupting it or removing other tags")
+	flags.BoolVar(&w.updateTags, "update-tags", false, "Also apply --tag to an existing endpoint, without interrupting its traffic or removing its other tags")
 	flags.IntVar(&w.maxReplacements, "max-replacements", 0, "Maximum `number` of times to delete and re-create an unrecoverable endpoint (default 0)")
 }
 

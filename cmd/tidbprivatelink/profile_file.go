@@ -237,7 +237,7 @@ func changeSetting(file, profile, key, value string) error {
 		doc, err = parseProfiles(text)
 	}
 	if err != nil || doc.profiles[profile][key] != value {
-		return fmt.Errorf("cannot change %s in profile %q because it is shared through a YAML anchor; edit %s instead", key, profile, file)
+		return fmt.Errorf("cannot change %s in profile %q because the setting is shared through a YAML anchor; edit %s instead", key, profile, file)
 	}
 	if err := replaceFile(file, text); err != nil {
 		return fmt.Errorf("cannot save profiles to %s: %w; check that HOME is set to a writable directory", file, err)

@@ -38,7 +38,7 @@ your private endpoints connect to.
 
 The output includes the service's resource ID, status, region and DNS zone.`,
 		examples: []string{
-			"# Show the service of the cluster named prod", "service --cluster prod",
+			"# Show the endpoint service for the cluster named prod", "service --cluster prod",
 			"# Try it on the simulator, without an account", "service --simulator",
 		},
 		flags: func(flags *pflag.FlagSet) {

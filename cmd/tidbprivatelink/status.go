@@ -40,9 +40,10 @@ func (a *app) status() *cobra.Command {
 Without ENDPOINT, the command lists the endpoints of the cluster's node group, like the Networking
 page of the TiDB Cloud console.
 
-An endpoint is shown as Active only if it works: both clouds report it as connected, it is
-registered with its own IP address, and the cluster is not paused. In JSON and YAML output, "state"
-is the result of these checks, "reason" explains any state other than Active, and "status" is the value that TiDB Cloud reports.
+An endpoint is shown as Active only if it works. Both clouds must report it as connected, and its
+registered IP address must match its actual IP address. The cluster must not be paused. In JSON and
+YAML output, "state" is the result of these checks, and "reason" explains any state other than
+Active. The "status" field is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
 Active. The exit code is 1 if none of the endpoints can be read.`,
@@ -58,7 +59,7 @@ Active. The exit code is 1 if none of the endpoints can be read.`,
 			n.flags(flags)
 			flags.BoolVarP(&all, "all-clusters", "A", false, "List the endpoints of all clusters on Azure")
 			flags.BoolVar(&broken, "broken", false, "List only the endpoints whose state is not Active")
-			flags.BoolVar(&wait, "wait", false, "Wait until ENDPOINT is Active, which takes about 5 minutes after it is accepted")
+			flags.BoolVar(&wait, "wait", false, "Wait until ENDPOINT is Active, which takes about 5 minutes after TiDB Cloud accepts the endpoint")
 			flags.BoolVarP(&watch, "watch", "w", false, "Print the status whenever it changes, until you interrupt the command or an explicit --timeout expires")
 		},
 		check: func() error {

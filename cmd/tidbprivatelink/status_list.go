@@ -129,8 +129,8 @@ func (a *app) belongsElsewhere(ctx context.Context, s *session, service endpoint
 	for _, c := range listed {
 		if strings.EqualFold(c.EndpointID, e.ID.String()) && c.NodeGroup != service.NodeGroup {
 			line := append([]string{"status", e.ID.String(), "--cluster", c.NodeGroup.Cluster, "--node-group", c.NodeGroup.ID}, a.again()...)
-			return fmt.Sprintf("%s, but to node group %s of cluster %s. To see its state there, run: %s", warning, c.NodeGroup.ID, s.clusterLabel(ctx, c.NodeGroup.Cluster), commandLine(line))
+			return fmt.Sprintf("%s. It connects to node group %s of cluster %s. To see the endpoint's state in that node group, run: %s", warning, c.NodeGroup.ID, s.clusterLabel(ctx, c.NodeGroup.Cluster), commandLine(line))
 		}
 	}
-	return warning + ", but to " + e.ServiceID
+	return warning + ". It connects to " + e.ServiceID
 }

@@ -40,7 +40,7 @@ func (f *simulatorFlag) Set(value string) error {
 	case err == nil:
 		f.on, f.file = on, ""
 	case slices.Contains([]string{"yes", "no", "on", "off", "y", "n"}, strings.ToLower(failure.Pasted(value))):
-		return fmt.Errorf("use true or false, or ./%s for a state file with this name", value)
+		return fmt.Errorf("use true or false; if you meant a state file, use ./%s", value)
 	default:
 		f.on, f.file = true, value
 	}

@@ -49,7 +49,7 @@ func invalid(name, found, remedy string) error {
 // differently, so the remedy points out that spelling if it is in use.
 func (v variables) notSet(name, remedy string) error {
 	if other := strings.Replace(name, "TIDBCLOUD", "TIDB_CLOUD", 1); v.get(other) != "" {
-		remedy = "set it to the value of " + other + ", which this program does not read"
+		remedy = "set it to the value of " + other + "; this application does not read " + other
 	}
 	return invalid(name, "it is not set", remedy)
 }

@@ -204,21 +204,27 @@ func TestSecondCancellationRemembersALostStep(t *testing.T) {
 	})
 }
 
-// The endpoint was re-created with another address since the fleet last read it. Remove is canceled
-// before any step by a spec that describes the endpoint.
-func TestCanceledRemovalWithAnOldSnapshot(t *testing.T) {
+// A resumed removal reads one wrong 404, and an outage stops it. No deletion was ever sent.
+func TestCanceledRemovalAfterOneStaleReadAndAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
-		fleet, pinned := fleetOf(t, w.Spec), w.Spec
+		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		pinned.PrivateIPAddress = "10.0.0.50"
-		working := w.connect(pinned)
-		time.Sleep(10 * time.Minute)
+		mine := fleet.Members()[0].Endpoint
 		fleet.Remove(w.Spec.EndpointID)
-		check(t, fleet.Set(pinned))
-		if finishSaved(t, w.Client, fleet); !w.works(working) {
-			t.Errorf("the working endpoint was deleted, although Set described it before any step")
+		reload(t, fleet)
+		w.missOnce(w.Spec)
+		_, err := w.Client.StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{Resumed: true})
+		check(t, err)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: 503, For: 10 * time.Minute}))
+		finishSaved(t, w.Client, fleet)
+		if time.Sleep(time.Hour); w.deletions() != 0 || !w.works(mine) {
+			t.Fatal("a deletion has begun")
+		}
+		check(t, fleet.Set(w.Spec))
+		fleet.LookNow()
+		if finishSaved(t, w.Client, fleet); !w.works(mine) {
+			t.Errorf("the working endpoint was deleted (%d deletions), although its removal was canceled before any deletion", w.deletions())
 		}
 	})
 }

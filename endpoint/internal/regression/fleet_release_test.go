@@ -70,3 +70,33 @@ func TestErrorMentionsACanceledRemoval(t *testing.T) {
 		}
 	})
 }
+
+// Like TestReleaseBetweenRemovalAndCleanup, but a spec is set while the removal is under way.
+func TestReleaseBetweenRemovalAndCleanupWithANextSpec(t *testing.T) {
+	for name, removeAgain := range map[string]bool{"Set": false, "SetAndRemove": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			finishSaved(t, w.Client, fleet)
+			w.deleteInAzure(w.Spec.EndpointID)
+			other, _ := w.another(simulator.Cluster{})
+			w.connect(other)
+			check(t, fleet.Set(other))
+			stepOnce(t, w.Client, fleet)
+			fleet.Remove(other.EndpointID)
+			for w.deletions() < 2 {
+				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+			}
+			check(t, fleet.Set(other))
+			for fleet.Len() > 0 && fleet.Members()[0].Removing {
+				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+				if m, ok := fleet.Member(other.EndpointID); ok && removeAgain && m.Spec.NodeGroup == w.Spec.NodeGroup {
+					fleet.Remove(other.EndpointID)
+				}
+				if m, _ := fleet.Member(other.EndpointID); m.Removing && fleet.Release(other.EndpointID) > 0 {
+					t.Errorf("the member was released after its deletion had begun, and %s remain", w.remains())
+				}
+			}
+		})
+	}
+}

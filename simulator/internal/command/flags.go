@@ -119,8 +119,8 @@ In a fault, "skip" is the number of matching requests to let through first, and
 "times" is the number of requests to fail after that.
 
 Credentials and tokens remain valid after you reset or replace the state. Local
-processes can call the control API without a token. Other websites that are open
-in your browser cannot call it.
+processes can call the control API without a token. Websites that are open in
+your browser cannot call the control API, except for the simulator's own web UI.
 
 To serve clients on another host or in another container, set a host name that
 they can resolve, and write the files to a shared directory:
@@ -164,18 +164,18 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 		}
 		return nil
 	})
-	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save it there on exit; a saved state overrides -seed and -scenario, and the file is locked while the server runs")
+	flags.StringVar(&c.state, "state", "", "load the simulator state from this `file` if it exists, and save the state on exit. A saved state overrides -seed and -scenario. The file is locked while the server runs.")
 	flags.StringVar(&address, "backend", "", "forward each endpoint's connections to the database server at this `address`, such as 127.0.0.1:3306")
 	flags.IntVar(&c.journalLimit, "journal-limit", 10_000, "maximum number of journal `entries` to keep; a negative value disables the journal, and 0 selects the default")
 	flags.IntVar(&c.journalBytes, "journal-bytes", 16<<20, "maximum size of the journal in `bytes`; a negative value means no limit, and 0 selects the default")
-	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum size in `bytes` of the request log that is used to save the simulator state; saving fails above this limit; a negative value means no limit, and 0 selects the default")
-	flags.IntVar(&c.bodyBytes, "body-bytes", 64<<20, "maximum total `bytes` of large request bodies to receive at the same time; a negative value means no limit, and 0 selects the default")
+	flags.IntVar(&c.recordBytes, "record-bytes", defaultRecordBytes, "maximum size in `bytes` of the request log that is used to save the simulator state. If the log exceeds this size, the state cannot be saved. A negative value means no limit, and 0 selects the default.")
+	flags.IntVar(&c.bodyBytes, "body-bytes", 64<<20, "maximum combined size in `bytes` of the large request bodies that are being received at one time; a negative value means no limit, and 0 selects the default")
 	flags.StringVar(&names, "name", "", "comma-separated host `names` or IP addresses for the server certificate; the first is used in the exported URLs")
 	flags.StringVar(&c.ca, "ca", "", "write the server's CA certificate to this `file` and keep it after exit; SSL_CERT_FILE points to it")
 	flags.BoolVar(&c.plain, "http", false, "serve plain HTTP instead of HTTPS (loopback addresses only)")
 	flags.BoolVar(&c.log, "log", false, "log every request to stderr")
-	flags.BoolVar(&c.quiet, "quiet", false, "do not print the web UI URL or log requests; -quiet=false is equivalent to -log")
-	flags.BoolVar(&expose, "insecure-expose", false, "allow listening on a non-loopback address; anyone who can reach it can use the simulator, and anyone with PRIVATELINKSIM_TOKEN can control it")
+	flags.BoolVar(&c.quiet, "quiet", false, "do not log requests or print the web UI URL; -quiet=false is equivalent to -log")
+	flags.BoolVar(&expose, "insecure-expose", false, "allow listening on a non-loopback address; anyone who can reach that address can use the simulator, and anyone with PRIVATELINKSIM_TOKEN can use the control API")
 	flags.BoolVar(&c.health, "health", false, "check whether the local server on the -listen port is healthy, then exit")
 	flags.BoolVar(&c.version, "version", false, "print the version and exit")
 	switch err := flags.Parse(args); {

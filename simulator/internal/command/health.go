@@ -17,7 +17,7 @@ const healthTimeout = 2 * time.Second
 func askHealth(ctx context.Context, c config) error {
 	_, port, _ := net.SplitHostPort(c.listen)
 	if port == "0" {
-		return fmt.Errorf("-health requires the server's port, but -listen is %s; pass the same -listen address as the server", c.listen)
+		return fmt.Errorf("-health requires the server's port, but -listen is %s; set -listen to the address that the server listens on", c.listen)
 	}
 	scheme := "https"
 	if c.plain {
