@@ -27,7 +27,7 @@ func (s *EndpointService) CreateEndpoint(ctx context.Context, spec Spec, _ *Crea
 		return nil, err
 	}
 	if !spec.sameGroup(s.group) {
-		return nil, invalidArgument("node group", spec.NodeGroup.String(), "it differs from the endpoint service's node group "+s.group.String(), "leave the node group empty, or use the endpoint service of the node group that you specified")
+		return nil, invalidArgument("node group", spec.NodeGroup.String(), "it differs from the endpoint service's node group "+s.group.String(), "omit the node group, or use the endpoint service of the node group that you specified")
 	}
 	if s.Snapshot().Status != ServiceStatusActive {
 		if err := s.refresh(ctx); err != nil {

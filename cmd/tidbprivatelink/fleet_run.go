@@ -198,7 +198,7 @@ func (r *fleetRun) failure(ctx context.Context, failed int, problems *entryProbl
 	case failed == 0:
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("%d of %d endpoints did not finish", failed, total)
+		return fmt.Errorf("the command did not finish for %d of %d endpoints", failed, total)
 	case failed < total:
 		return &partError{problems.err()}
 	}

@@ -40,8 +40,11 @@ func TestRemovalSparesANeighborsRegistration(t *testing.T) {
 			neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
 			w.startCreating(w.Spec)
 			time.Sleep(5 * time.Minute)
-			done := make(chan error)
-			go func() { done <- w.process().Disconnect(t.Context(), w.Spec, nil) }()
+			done := make(chan struct{})
+			go func() {
+				defer close(done)
+				_ = w.process().Disconnect(t.Context(), w.Spec, nil) // it may report the neighbor as a mismatch
+			}()
 			time.Sleep(after)
 			w.startCreating(neighbor)
 			time.Sleep(25 * time.Second)

@@ -158,7 +158,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.StringVar(&envMode, "env-mode", "0600", "octal `permissions` of the -env file; use 0644 if clients run as another user")
 	flags.StringVar(&c.scenario, "scenario", "", "start from the clusters, networks, endpoints and faults in this YAML or JSON `file`, and restore them on reset; the file is never modified")
 	flags.IntVar(&c.rateLimit, "rate-limit", 0, "maximum TiDB Cloud `requests` per API key per simulated minute; a negative value means no limit (default 100, or no limit with -latency instant)")
-	flags.Func("response-latency", "delay every cloud response by this real `duration`, such as 200ms", func(value string) (err error) {
+	flags.Func("response-latency", "delay every cloud response by this `duration`, such as 200ms (real time, not simulated time)", func(value string) (err error) {
 		if c.responseLatency, err = time.ParseDuration(value); err != nil {
 			return errors.New("use a duration with a unit, such as 200ms")
 		}
