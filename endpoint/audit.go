@@ -36,6 +36,10 @@ const defaultInterval = time.Minute
 // to Azure.
 const maxSecondLooks = 200
 
+// maxVerdictAge is how old a second look may be when the audit ends, for example after throttling. It
+// is less than the 5 minutes that an endpoint takes to become Active (documented).
+const maxVerdictAge = 4 * time.Minute
+
 // Audit looks for what was left behind or is broken: private endpoints that lead to
 // an endpoint service of TiDB Cloud but are not registered there, registrations
 // without a private endpoint, several endpoints from one subnet to the same service,
@@ -103,12 +107,19 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 	if len(doubtful) > 0 && interval > 0 && !late && pipeline.Sleep(ctx, interval) != nil {
 		return
 	}
+	readAt := map[int]time.Time{}
 	for n, i := range doubtful {
 		if interval < 0 || late || n >= maxSecondLooks {
 			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, lookAgain
 			continue
 		}
 		a.findings[i] = a.secondLook(ctx, i)
+		readAt[i] = time.Now()
+	}
+	for i, at := range readAt {
+		if time.Since(at) > maxVerdictAge && len(a.findings[i].SafeToDelete) > 0 {
+			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, lookAgain
+		}
 	}
 }
 

@@ -65,6 +65,19 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	return advise(&Error{Op: opDisconnect, Origin: OriginAzure, Resource: e.ID.String(), Found: found, Err: ErrMismatch}, remedy)
 }
 
+// requireCleanedUp returns an error if a cleanup has left a registration that does not work, because
+// it cannot tell whether a newer private endpoint needs it.
+func (s situation) requireCleanedUp(spec Spec) error {
+	c := s.endpoint.Connection
+	if !c.Status.registered() || c.Status == StatusPending || s.verdict(spec).ready {
+		return nil
+	}
+	return advise(&Error{
+		Op: opDisconnect, Origin: OriginTiDBCloud, Resource: s.endpoint.ID.String(), Err: ErrMismatch,
+		Found: s.service.NodeGroup.String() + " still has registration " + c.ID + ", because another private endpoint now has this ID",
+	}, "if that endpoint does not need the registration, delete the registration in TiDB Cloud[ with {Endpoint.Unregister}]")
+}
+
 // maxRepeats is how often a run repeats an Azure operation that failed for an unknown reason.
 const maxRepeats = 3
 

@@ -127,13 +127,13 @@ func (f *Fleet) Remove(ids ...privatelink.PrivateEndpointID) (removed int) {
 	return removed
 }
 
-// Release lets go of members and changes nothing in either cloud: what is connected stays
-// connected, and what is half done stays so. To move endpoints, set them in another fleet, and
-// release them here. Release ignores endpoints that are not members, and those whose deletion has
-// begun, which goes on. It returns the number of members that it has let go.
+// Release stops managing members and changes nothing in either cloud. To move endpoints, set them in
+// another fleet and release them here. Release ignores endpoints that are not members, and members
+// whose deletion is under way. A member whose removal has failed can be released, so check its Err for
+// what remains. Release returns the number of released members.
 //
-// After a crash, take a step with Resumed before you release a member that is being removed. The
-// saved fleet does not know whether the lost step began the deletion.
+// After a crash, take a step with Resumed before you release a member that is being removed. The saved
+// fleet does not know whether the lost step began the deletion.
 func (f *Fleet) Release(ids ...privatelink.PrivateEndpointID) (released int) {
 	for _, id := range ids {
 		key := strings.ToLower(id.String())

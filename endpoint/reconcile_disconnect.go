@@ -27,15 +27,15 @@ import (
 //
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the endpoint ID changes before the next call, that endpoint is not deleted.
-// [Client.Audit] reports it as not registered. If the first creation of an endpoint gets no response or
-// a server error, and the ID changes before a read shows the endpoint, any endpoint that matches the
-// former spec counts as the one that was created. Unless the spec has a complete EndpointID, a subnet
-// in another resource group changes the ID too.
+// [Client.Audit] reports it as not registered. If the first creation of an endpoint gets no response
+// or a server error, and the ID changes before a read shows the endpoint, any endpoint that matches
+// the former spec counts as the one that was created. If no registration was recorded for a former ID,
+// a registration that has this ID and no private endpoint is deleted. Unless the spec has a complete
+// EndpointID, a subnet in another resource group changes the ID too.
 //
 // The state of a removal contains reads that found no endpoint. If you connect the endpoint again and
-// the result of that call is lost, another removal with the old state can miss the new endpoint. So
-// after a removal, store an empty state before you call Reconcile. To cancel an unfinished removal, wait
-// for it to finish first.
+// the result of that call is lost, another removal with the old state can miss the new endpoint. To
+// avoid this, let the removal finish and store an empty state before you call Reconcile.
 //
 // Azure denies all access to a deleted resource group if the credential's role was assigned there. A
 // recorded endpoint then counts as deleted if TiDB Cloud reports a problem with its registration or
@@ -129,7 +129,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		return state, true, err
 	}
 	if run.owned = owned; owned != nil && owned.Cleanup {
-		run.goal = cleaningUp()
+		run.goal, run.recorded = cleaningUp(), owned.Registration
 	} else if owned != nil && owned.former(spec) {
 		run.recorded = owned.Registration
 	}
@@ -203,11 +203,12 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	case v.described(), now.ServiceGone && len(v.ofSpec) == 0:
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it has been re-created since the last reconciliation. Delete it if it is not needed")
 	}
-	if registration.Status.registered() && !v.targets || mine && v.defect == defectOutdated {
+	elsewhere := registration.Status.registered() && !v.targets && now.service.identified()
+	if elsewhere && owned.Registration == "" || mine && (elsewhere || v.defect == defectOutdated) {
 		owned.Cleanup, owned.Registration = true, registration.ID
 		return true
 	}
-	if mine || unused {
+	if mine || unused || elsewhere {
 		s.keepRegistration(registration.ID, r.resource())
 	}
 	return false

@@ -53,11 +53,12 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		case !same || unproven:
 			list = append(list, other)
 		case !v.described() && other.Interface != "":
-			return owned // a record without an interface would match any successor
+			*mine = other // a record without an interface would match any successor
+			mine.Cleanup = false
 		case r.created:
 		case !now.endpoint.shows(r.spec):
 			return owned
-		case r.Begun.create && !v.ready && other.Interface != "" && other.Interface != mine.Interface:
+		case r.Begun.create && !v.ready && other.Interface != "" && other.Interface != mine.Interface && sameShape(other.Spec, mine.Spec):
 			return owned // a stale read may show the predecessor of the endpoint that the run created
 		default:
 			mine.Registration = cmp.Or(mine.Registration, other.Registration)

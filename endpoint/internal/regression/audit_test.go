@@ -207,3 +207,34 @@ func TestAuditSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 		})
 	}
 }
+
+// The second read of one candidate is throttled for minutes. An earlier candidate is connected meanwhile.
+func TestAuditDropsAVerdictThatThrottlingHasOutdated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		specs, _ := several(w.Spec, 12)
+		for _, spec := range specs {
+			w.createInAzure(spec, w.ServiceID)
+		}
+		time.Sleep(time.Hour)
+		refused, connected := map[string]bool{}, make(chan endpoint.EndpointSnapshot, 1)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if strings.Contains(r.URL.Path, "/privateEndpoints/") && !readsEndpoint(r, specs[0]) && !refused[r.URL.Path] {
+				if refused[r.URL.Path] = true; len(refused) == 1 {
+					go func() { connected <- w.connect(specs[0]) }()
+				}
+				return tooMany(r, "50")
+			}
+			return w.Simulator.Do(r)
+		})
+		start := time.Now()
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		end := time.Now()
+		first := <-connected
+		for _, f := range audit.Findings {
+			if time.Now().Equal(end) && w.works(first) && strings.EqualFold(f.EndpointID, first.ID.String()) && len(f.SafeToDelete) > 0 {
+				t.Errorf("after %v, Audit returns %s, safe to delete in %v, for an endpoint that works", end.Sub(start), f.Kind, f.SafeToDelete)
+			}
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -99,4 +100,55 @@ func TestReleaseBetweenRemovalAndCleanupWithANextSpec(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A lost step retries a failed removal and deletes the private endpoint. The caller then does what the
+// manual says: one step with Resumed, and Release.
+func TestReleaseAfterALostRetryOfAFailedRemoval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		lock, err := w.Simulator.AddLock(w.Spec.EndpointID.String(), "CanNotDelete")
+		check(t, err)
+		fleet.Remove(w.Spec.EndpointID)
+		finishSaved(t, w.Client, fleet)
+		check(t, w.Simulator.RemoveLock(lock))
+		time.Sleep(time.Hour)
+		saved, err := json.Marshal(fleet)
+		check(t, err)
+		_, err = w.process().StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
+		check(t, err)
+		check(t, json.Unmarshal(saved, fleet))
+		time.Sleep(time.Minute)
+		w.resume(fleet)
+		told := fleet.Members()[0].Err
+		if fleet.Release(w.Spec.EndpointID) > 0 && len(w.Simulator.Snapshot().PrivateEndpoints) == 0 && w.registrations() > 0 {
+			t.Errorf("the member was released, %s remain, and its last error was: %v", w.remains(), told)
+		}
+	})
+}
+
+// The name is reused at the former cluster while a removed member cleans up there.
+func TestCleanupAfterARemovalReportsItsRegistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		old := fleet.Members()[0].Endpoint.Connection.ID
+		w.deleteInAzure(w.Spec.EndpointID)
+		other, _ := w.another(simulator.Cluster{})
+		w.connect(other)
+		check(t, fleet.Set(other))
+		stepOnce(t, w.Client, fleet)
+		fleet.Remove(other.EndpointID)
+		for fleet.Members()[0].Spec.NodeGroup != w.Spec.NodeGroup {
+			time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		}
+		w.createInAzure(w.Spec, w.ServiceID)
+		finishSaved(t, w.Client, fleet)
+		if fleet.Len() == 0 && w.stateOf(old) != "" {
+			t.Errorf("the removal succeeded, but the member's registration %s is %s", old, w.stateOf(old))
+		}
+	})
 }

@@ -1,0 +1,89 @@
+package endpoint
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// claim is the last spec that described a member's endpoint. Setting another spec does not change
+// it, so a removal is checked against the endpoint that the member had. The zero value means that the
+// member has never had an endpoint.
+type claim struct {
+	Spec  Spec   `json:",omitzero"`  // omitted from the saved form if it is the member's spec
+	Group string `json:",omitempty"` // the ID of the node group, even if Spec leaves it out
+	// Named means that the node group is known not to be the cluster's default one.
+	Named bool `json:",omitempty"`
+	// Former contains the member's earlier claims at other node groups, whose registrations must
+	// still be deleted.
+	Former []claim `json:",omitempty"`
+}
+
+// succeededBy returns the claim that replaces c, with the earlier claims at all other node groups.
+func (c claim) succeededBy(next claim) claim {
+	for _, former := range append(slices.Clip(c.Former), claim{Spec: c.Spec, Group: c.Group, Named: c.Named}) {
+		if former.Group != "" && former.Group != next.Group {
+			next.Former = append(next.Former, former)
+		}
+	}
+	return next
+}
+
+// toCleanUp returns the claim whose registration a cleanup deletes, and the claim that remains afterward.
+func (c claim) toCleanUp() (cleaned, rest claim) {
+	if len(c.Former) == 0 {
+		return c, claim{}
+	}
+	cleaned, c.Former = c.Former[0], c.Former[1:]
+	return cleaned, c
+}
+
+// moved reports whether the member owned an endpoint at another node group than the service's.
+func (m *member) moved(service ServiceSnapshot) bool {
+	return m.Owned.Group != "" && m.Owned.Group != service.NodeGroup.ID
+}
+
+// updateClaim records what a member's last step has shown about its ownership.
+func (m *member) updateClaim() {
+	if m.endpoint == nil {
+		return
+	}
+	now := m.situation()
+	if m.Removing {
+		m.Address, m.Touched = cmp.Or(now.endpoint.PrivateIPAddress, m.Address), m.Touched || m.Deleted != tried{}
+		m.Halfway = m.Halfway || m.Touched && m.Action == ActionUnregister && now.endpoint.onlyRegistered()
+		return
+	}
+	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
+		m.TakenBack = nil
+	}
+	m.narrowClaim(now)
+	if m.created && !now.endpoint.Connection.Status.registered() {
+		m.Paired = pairing{} // it belongs to the predecessor
+	}
+	v, first := now.verdict(m.spec), m.Owned.Group == ""
+	if m.created && (first || !v.exists) || v.described() && (first || m.created || now.endpoint.shows(m.spec)) {
+		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
+		m.Owned = m.Owned.succeededBy(claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group})
+	}
+}
+
+// narrowClaim ties the claim of an earlier spec to its endpoint's network interface, once a read no
+// longer shows that endpoint. A later endpoint that matches the earlier spec is somebody else's. If
+// the read was stale, the member's own endpoint still matches.
+func (m *member) narrowClaim(now situation) {
+	owned := &m.Owned.Spec
+	if m.Owned.Group == "" || owned.CustomNetworkInterfaceName != "" || m.blind() || errors.Is(m.err, ErrTemporary) {
+		return
+	}
+	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
+	if replaced && (now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0) {
+		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
+	}
+}
+
+// sameShape reports whether two specs agree on what the ownership check compares in Azure.
+func sameShape(a, b Spec) bool {
+	return a.SubnetID.Equal(b.SubnetID) && a.PrivateIPAddress == b.PrivateIPAddress && strings.EqualFold(a.CustomNetworkInterfaceName, b.CustomNetworkInterfaceName)
+}

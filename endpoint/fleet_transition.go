@@ -1,0 +1,156 @@
+package endpoint
+
+import (
+	"errors"
+	"time"
+)
+
+// set adds a spec that has been checked, or replaces the spec of the member with the same endpoint.
+// Call sweep after the last one.
+func (f *fleet) set(spec Spec) *member {
+	before := f.members[spec.key()]
+	switch {
+	case before == nil:
+		return f.start(spec, standing{}, nil)
+	case before.Next != nil && sameSpec(*before.Next, spec) && !errors.Is(before.err, ErrMismatch):
+		return before
+	case before.Removing && !before.mayKeep(spec):
+		before.Next = &spec
+		return before
+	case before.Removing:
+		s := standing{Owned: before.Owned}
+		if !before.Cleanup && !errors.Is(before.err, ErrMismatch) {
+			s.TakenBack = &takenBack{Spec: before.spec, Begun: before.mayHaveDeleted() || before.snapshot().onlyRegistered(), Saved: before.decoded}
+		}
+		return f.start(spec, s, before)
+	case sameSpec(before.spec, spec):
+		return before
+	}
+	s := standing{Owned: before.Owned}
+	if t := before.TakenBack; t != nil {
+		s.TakenBack = &takenBack{Spec: t.Spec, Begun: t.Begun, Saved: t.Saved, Superseded: true}
+	}
+	if spec.NodeGroup == before.spec.NodeGroup {
+		s.Ready, s.Seen, s.Looked, s.Adopted = before.Ready, before.Seen, before.Looked, before.Adopted
+	}
+	return f.start(spec, s, before)
+}
+
+// remove starts the removal of the endpoint that a member owns. Call sweep after the last one.
+func (f *fleet) remove(m *member) {
+	if m.Next = nil; m.Removing && (!m.Cleanup || m.Owned.Group == "") {
+		return
+	}
+	spec := m.spec
+	if t := m.TakenBack; m.Owned.Group != "" {
+		spec = m.Owned.Spec
+	} else if t != nil && t.Spec.NodeGroup != spec.NodeGroup {
+		spec = t.Spec // that removal is still pending, and the later spec has created nothing
+	}
+	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
+	removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement or cleanup
+	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
+}
+
+// start puts a new member in the place of before, which may be nil.
+func (f *fleet) start(spec Spec, s standing, before *member) *member {
+	m := f.succeed(spec, s, before)
+	f.enqueue(m, time.Time{})
+	return m
+}
+
+// succeed is start without the queue.
+func (f *fleet) succeed(spec Spec, s standing, before *member) *member {
+	m := &member{standing: s}
+	m.begin(f, spec, before)
+	if before != nil {
+		f.replaced[before] = true
+	}
+	if m.Removing {
+		m.Address = m.last.PrivateIPAddress
+	}
+	f.members[spec.key()], f.stale = m, true
+	f.view.doubt(spec.NodeGroup)
+	return m
+}
+
+// These errors end the run of a member that must settle a removal before it connects. Like any
+// other error, they are first confirmed by repeated reads.
+var (
+	errRemoveFirst    = errors.New("an earlier removal must finish before this spec is applied")
+	errCleanUpFirst   = errors.New("the registration in the previous node group must be deleted first")
+	errNothingDeleted = errors.New("the canceled removal has not deleted anything")
+)
+
+// decideConnect returns the next action of a member that is not being removed.
+func (m *member) decideConnect(spec Spec, now situation) (Action, error) {
+	switch v := now.verdict(spec); {
+	case now.notFound != nil:
+	case m.resumesRemoval(now):
+		return ActionNone, errRemoveFirst
+	case m.TakenBack != nil && !now.service.identified():
+	case m.TakenBack != nil && m.TakenBack.Begun:
+		return ActionNone, errNothingDeleted // a stale read would show the same
+	case len(m.Owned.Former) > 0, m.moved(now.service) && (!v.exists || v.described()):
+		return ActionNone, errCleanUpFirst
+	}
+	return decideConnect(spec, now)
+}
+
+// redirect replaces a member whose run has ended by the member that continues its work, if any.
+func (f *fleet) redirect(m *member) bool {
+	spec := m.spec
+	switch {
+	case errors.Is(m.err, errRemoveFirst):
+		m.Deleted = m.TakenBack.deletions()
+		f.postpone(m.TakenBack.Spec, standing{Removing: true, Next: &spec, Owned: m.Owned}, m)
+	case errors.Is(m.err, errNothingDeleted):
+		f.postpone(spec, standing{Owned: m.Owned}, m)
+	case errors.Is(m.err, errCleanUpFirst):
+		f.cleanUp(standing{Next: &spec, Owned: m.Owned}, m)
+	case m.err != nil || m.Action != ActionNone || !m.Removing:
+		return false
+	default:
+		return f.afterRemoval(m)
+	}
+	return true
+}
+
+// afterRemoval starts the work that follows a finished removal or cleanup, and reports whether there is any.
+func (f *fleet) afterRemoval(m *member) bool {
+	owned := claim{Former: m.Owned.Former}
+	if m.Cleanup {
+		var cleaned claim
+		if cleaned, owned = m.Owned.toCleanUp(); m.Next != nil && m.situation().verdict(m.spec).targets {
+			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
+			return true
+		}
+		if m.err = m.situation().requireCleanedUp(m.spec); m.err != nil {
+			return false
+		}
+	}
+	switch {
+	case len(owned.Former) > 0:
+		f.releaseAddress(m)
+		f.cleanUp(standing{Next: m.Next, Owned: owned, Touched: m.Touched || !m.Cleanup}, nil)
+	case m.Next != nil:
+		f.releaseAddress(m)
+		f.postpone(*m.Next, standing{Owned: owned}, nil)
+	default:
+		return false
+	}
+	return true
+}
+
+// cleanUp starts to delete the registration at a former node group.
+func (f *fleet) cleanUp(s standing, before *member) {
+	cleaned, _ := s.Owned.toCleanUp()
+	s.Removing, s.Cleanup = true, true
+	f.postpone(cleaned.Spec, s, before)
+}
+
+// postpone starts a member in the next step. The caller saves the fleet before that, so a repeated
+// step never applies an old removal to the new endpoint.
+func (f *fleet) postpone(spec Spec, s standing, before *member) {
+	f.postponed = append(f.postponed, f.succeed(spec, s, before))
+}
