@@ -13,8 +13,8 @@ type situation struct {
 	notFound error
 	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
-	// recorded is the registration of an endpoint that the caller no longer uses, so that somebody else
-	// may have reused its name; "" for any other endpoint.
+	// recorded is the registration that Reconcile recorded for the endpoint. It is set only if somebody
+	// else may have reused the endpoint's name.
 	recorded string
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool

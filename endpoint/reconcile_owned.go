@@ -8,7 +8,7 @@ type ownedEndpoint struct {
 	Interface    string `json:",omitempty"` // the name of its network interface
 	Registration string `json:",omitempty"`
 	Default      bool   `json:",omitempty"` // the spec asked for the default node group
-	// Cleanup means that another endpoint has taken the name, so only the registration is left.
+	// Cleanup means that only the registration is left. Any private endpoint with this ID is somebody else's.
 	Cleanup bool `json:",omitempty"`
 }
 

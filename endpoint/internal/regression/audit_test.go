@@ -1,7 +1,6 @@
 package regression
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -185,16 +184,7 @@ func TestAuditSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 			w.deleteInAzure(w.Spec.EndpointID)
 			w.createInAzure(second, alias)
 			working := w.connect(second)
-			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-				response, err := w.Simulator.Do(r)
-				if err != nil {
-					return nil, err
-				}
-				body, err := io.ReadAll(response.Body)
-				body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name))
-				response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
-				return response, err
-			})
+			client := w.clientSeeing(first.Name, alias.Name)
 			clusters := []string{w.Spec.NodeGroup.Cluster}
 			if both {
 				clusters = []string{ids.ClusterID, w.Spec.NodeGroup.Cluster}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -27,10 +28,20 @@ func (w testbed) register(spec endpoint.Spec, address string) string {
 // connectByHand creates and registers the only endpoint, and returns the registration's ID.
 func (w testbed) connectByHand(spec endpoint.Spec) string {
 	w.t.Helper()
-	_, err := w.Azure.BeginCreatePrivateEndpoint(w.t.Context(), spec.EndpointID, privatelink.PrivateEndpointParameters{Location: "eastus2", SubnetID: spec.SubnetID, Service: w.ServiceID}, nil)
-	check(w.t, err)
+	w.startCreating(spec)
 	time.Sleep(30 * time.Second)
 	return w.register(spec, w.Simulator.Snapshot().PrivateEndpoints[0].PrivateIPAddress)
+}
+
+// moveToAnotherCluster deletes the testbed's endpoint in Azure, connects its name to a new cluster in
+// another process, and sets that spec in the fleet. The old registration remains.
+func (w testbed) moveToAnotherCluster(fleet *endpoint.Fleet) (endpoint.Spec, endpoint.EndpointSnapshot) {
+	w.t.Helper()
+	w.deleteInAzure(w.Spec.EndpointID)
+	spec, _ := w.another(simulator.Cluster{})
+	connected := w.connect(spec)
+	check(w.t, fleet.Set(spec))
+	return spec, connected
 }
 
 // unregister deletes the first registration as the console does, and waits until it is gone.

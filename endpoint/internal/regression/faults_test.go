@@ -1,6 +1,8 @@
 package regression
 
 import (
+	"bytes"
+	"io"
 	"net/http"
 	"strings"
 
@@ -38,4 +40,18 @@ func (w testbed) refuseUnregistrations() {
 // missOnce lets one read of Azure miss a private endpoint.
 func (w testbed) missOnce(spec endpoint.Spec) {
 	check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodGet, Path: spec.EndpointID.String(), Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound"}))
+}
+
+// clientSeeing returns a client whose responses have one text in place of another.
+func (w testbed) clientSeeing(text, inPlaceOf string) *endpoint.Client {
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err != nil {
+			return nil, err
+		}
+		body, err := io.ReadAll(response.Body)
+		body = bytes.ReplaceAll(body, []byte(inPlaceOf), []byte(text))
+		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+		return response, err
+	})
 }

@@ -98,10 +98,7 @@ func TestRemoveCleansUpAtBothClusters(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
-			w.deleteInAzure(w.Spec.EndpointID)
-			other, _ := w.another(simulator.Cluster{})
-			w.connect(other)
-			check(t, fleet.Set(other))
+			other, _ := w.moveToAnotherCluster(fleet)
 			for range n {
 				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
 			}

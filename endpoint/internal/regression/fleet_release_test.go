@@ -18,10 +18,7 @@ func TestReleaseBetweenRemovalAndCleanup(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
-		w.deleteInAzure(w.Spec.EndpointID)
-		other, _ := w.another(simulator.Cluster{})
-		w.connect(other)
-		check(t, fleet.Set(other))
+		other, _ := w.moveToAnotherCluster(fleet)
 		stepOnce(t, w.Client, fleet)
 		fleet.Remove(other.EndpointID)
 		for fleet.Len() > 0 {
@@ -39,10 +36,7 @@ func TestReleaseAfterRemoveDuringACleanup(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
-		w.deleteInAzure(w.Spec.EndpointID)
-		other, _ := w.another(simulator.Cluster{})
-		working := w.connect(other)
-		check(t, fleet.Set(other))
+		other, working := w.moveToAnotherCluster(fleet)
 		for fleet.Members()[0].Action != endpoint.ActionWaitForUnregistration {
 			time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
 		}
@@ -79,10 +73,7 @@ func TestReleaseBetweenRemovalAndCleanupWithANextSpec(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
-			w.deleteInAzure(w.Spec.EndpointID)
-			other, _ := w.another(simulator.Cluster{})
-			w.connect(other)
-			check(t, fleet.Set(other))
+			other, _ := w.moveToAnotherCluster(fleet)
 			stepOnce(t, w.Client, fleet)
 			fleet.Remove(other.EndpointID)
 			for w.deletions() < 2 {
@@ -136,10 +127,7 @@ func TestCleanupAfterARemovalReportsItsRegistration(t *testing.T) {
 		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
 		old := fleet.Members()[0].Endpoint.Connection.ID
-		w.deleteInAzure(w.Spec.EndpointID)
-		other, _ := w.another(simulator.Cluster{})
-		w.connect(other)
-		check(t, fleet.Set(other))
+		other, _ := w.moveToAnotherCluster(fleet)
 		stepOnce(t, w.Client, fleet)
 		fleet.Remove(other.EndpointID)
 		for fleet.Members()[0].Spec.NodeGroup != w.Spec.NodeGroup {

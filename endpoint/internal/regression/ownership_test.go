@@ -1,10 +1,8 @@
 package regression
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"io"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -256,16 +254,7 @@ func TestLeftoverRegistrationDoesNotClaimAnAlias(t *testing.T) {
 		alias := w.alias(ids.ServiceID)
 		w.createInAzure(second, alias)
 		working := w.connect(second)
-		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			response, err := w.Simulator.Do(r)
-			if err != nil {
-				return nil, err
-			}
-			body, err := io.ReadAll(response.Body)
-			body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name))
-			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
-			return response, err
-		})
+		client := w.clientSeeing(first.Name, alias.Name)
 		if err := client.Disconnect(t.Context(), w.Spec, nil); !w.works(working) {
 			t.Errorf("Disconnect for one cluster deleted the working endpoint of another, and returns %v", err)
 		}
