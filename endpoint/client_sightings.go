@@ -14,6 +14,7 @@ type sightings struct {
 	// pairings contains what earlier calls of this client learned, by registration ID.
 	pairings map[string]pairing
 	removals unfinishedRemovals
+	retired  retirements
 }
 
 // remember stores a pairing for later calls.

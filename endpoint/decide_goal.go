@@ -60,9 +60,13 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.
 		return g.keeps || now.ServiceGone || now.unidentified() || !now.verdict(Spec{}).targets
+	case action == ActionNone && g.keeps:
+		return now.retired
 	case action == ActionNone && g.removes:
 		// A stale replica may hide what the run did not delete itself.
 		return now.Unproven || !now.Begun.unregister || !now.Begun.remove && !g.registrationOnly
+	case action == ActionNone && g.registrationOnly:
+		return !now.Begun.unregister && (now.Unproven || now.endpoint.alive())
 	}
 	return false
 }

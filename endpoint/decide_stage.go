@@ -16,6 +16,8 @@ type situation struct {
 	// recorded is the registration that Reconcile recorded for the endpoint. It is set only if somebody
 	// else may have reused the endpoint's name.
 	recorded string
+	// retired means that the registration or its endpoint was deleted a moment ago. See [retirements].
+	retired bool
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }
@@ -85,7 +87,7 @@ func (s situation) orphaned() bool { return s.Begun.remove && s.endpoint.Connect
 // unidentified reports whether only the recorded registration could show that the endpoint is still
 // the caller's, and the last read did not show that registration.
 func (s situation) unidentified() bool {
-	begun := s.orphaned() || s.Begun.unregister && !s.endpoint.Connection.Status.registered()
+	begun := s.orphaned() || s.Begun.unregister && !s.endpoint.Connection.Status.registered() && !s.endpoint.alive()
 	return s.recorded != "" && s.recorded != s.endpoint.Connection.ID && !uniqueInterface(s.endpoint.NetworkInterfaceID) && !begun
 }
 

@@ -61,8 +61,11 @@ type UnregisterOptions struct {
 }
 
 // Unregister deletes the endpoint from TiDB Cloud and waits until it is gone there. The
-// private endpoint stays in Azure, but its connection cannot be revived (assumed). For
-// an endpoint that TiDB Cloud does not list there is nothing to do.
+// private endpoint stays in Azure, but its connection cannot be revived (assumed).
+//
+// If TiDB Cloud does not list a registration, there is nothing to do. Because the list may be stale,
+// Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
+// registered, or if its connection in Azure is Pending or Approved.
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)
@@ -101,5 +104,9 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 func (e *Endpoint) run(ctx context.Context, spec Spec, goal goal) (*run, error) {
 	client := e.service.client
 	run := &run{client: client, source: client, spec: spec, goal: goal, service: e.service, endpoint: e, located: true, memory: memory{Started: true}}
-	return run, run.heed(ctx, run.refresh)
+	run.Unproven = goal.registrationOnly && e.Snapshot().Connection.Status.registered()
+	if err := run.heed(ctx, run.refresh); err != nil || !goal.removes {
+		return run, err
+	}
+	return run, run.heed(ctx, run.findElsewhere)
 }

@@ -39,6 +39,30 @@ func (c claim) toCleanUp() (cleaned, rest claim) {
 	return cleaned, c
 }
 
+// withFormerRegistrations adds to the error of a removal the node groups that it has not cleaned up.
+func (m *member) withFormerRegistrations(err error) error {
+	pending := m.Owned.Former
+	if m.Cleanup && len(pending) == 0 {
+		pending = []claim{m.Owned}
+	}
+	for _, former := range pending {
+		err = withNote(err, "a registration may remain in "+NodeGroupID{former.Spec.NodeGroup.Cluster, former.Group}.String())
+	}
+	return err
+}
+
+// decideRemoval returns the next action of a member that is being removed. If the member has never had
+// an endpoint, it does not delete the registration of one that it has rejected.
+func (m *member) decideRemoval(spec Spec, now situation) (Action, error) {
+	if e := now.endpoint; m.Foreign != "" && e.Connection.ID == m.Foreign && e.onlyRegistered() {
+		return ActionNone, advise(&Error{
+			Op: opDisconnect, Origin: OriginTiDBCloud, Resource: e.ID.String(), Err: ErrMismatch,
+			Found: "registration " + m.Foreign + " was not deleted, because its private endpoint did not match the spec",
+		}, "if nobody needs the registration, delete it in TiDB Cloud[ with {Endpoint.Unregister}]")
+	}
+	return decideRemoval(spec, now)
+}
+
 // moved reports whether the member owned an endpoint at another node group than the service's.
 func (m *member) moved(service ServiceSnapshot) bool {
 	return m.Owned.Group != "" && m.Owned.Group != service.NodeGroup.ID
@@ -50,6 +74,11 @@ func (m *member) updateClaim() {
 		return
 	}
 	now := m.situation()
+	if m.Owned.Group != "" {
+		m.Foreign = ""
+	} else if errors.Is(m.err, ErrMismatch) && len(now.verdict(m.spec).differences()) > 0 {
+		m.Foreign = now.endpoint.Connection.ID
+	}
 	if m.Removing {
 		m.Address, m.Touched = cmp.Or(now.endpoint.PrivateIPAddress, m.Address), m.Touched || m.Deleted != tried{}
 		m.Halfway = m.Halfway || m.Touched && m.Action == ActionUnregister && now.endpoint.onlyRegistered()

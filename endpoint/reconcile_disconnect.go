@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -62,6 +63,10 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	}
 	for done := false; !done && !state.removed(spec); {
 		state, done, err = c.removeNext(ctx, spec, state, options == nil)
+	}
+	if err == nil && state.removed(spec) && !slices.Contains(state.Removed, spec.key()) && spec.EndpointID.Validate() == nil {
+		state.warn("private endpoint " + spec.EndpointID.String() + " was not checked, because the spec has no cluster. Delete the endpoint if it exists and is not needed")
+		state.Removed, state.Result.Message = append(slices.Clip(state.Removed), spec.key()), state.Warning
 	}
 	return state.stabilize(last).result(), err
 }
@@ -138,6 +143,12 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		state.Removing, state.Memory.Shown = target.fingerprint(), owned != nil && owned.Interface != ""
 	}
 	state, err = run.reconcile(ctx, state, stateless)
+	if owned != nil && owned.Interface == "" && !owned.Cleanup && run.endpoint != nil && run.situation().verdict(target).described() {
+		read := run.record()
+		owned.Interface, owned.Registration = read.Interface, cmp.Or(owned.Registration, read.Registration)
+		state.Removing = owned.target(spec).fingerprint()
+		state.Spec = state.Removing
+	}
 	if owned == nil && state.Begun == nil && run.endpoint != nil && run.Deleted != (tried{}) {
 		begun := run.record()
 		begun.Cleanup = begun.Interface == "" // Azure has shown no endpoint, so any later one is somebody else's

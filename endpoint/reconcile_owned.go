@@ -1,6 +1,9 @@
 package endpoint
 
-import "cmp"
+import (
+	"cmp"
+	"strings"
+)
 
 // ownedEndpoint is Reconcile's record of an endpoint that a spec has described.
 type ownedEndpoint struct {
@@ -56,6 +59,8 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 			*mine = other // a record without an interface would match any successor
 			mine.Cleanup = false
 		case r.created:
+		case other.Interface != mine.Interface && other.Interface != "" && !sameShape(other.Spec, mine.Spec) && now.endpoint.shows(r.spec):
+			list = append(list, other) // a stale read may show a predecessor of the recorded endpoint
 		case !now.endpoint.shows(r.spec):
 			return owned
 		case r.Begun.create && !v.ready && other.Interface != "" && other.Interface != mine.Interface && sameShape(other.Spec, mine.Spec):
@@ -64,7 +69,15 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 			mine.Registration = cmp.Or(mine.Registration, other.Registration)
 		}
 	}
-	return list[:min(len(list), maxOwned)]
+	return list
+}
+
+// own stores a list of records, and warns if the oldest do not fit.
+func (s *removalState) own(list []ownedEndpoint) {
+	const forgotten = "older endpoints were not deleted, because the state records only the last 8. Run an audit to find them"
+	if s.Owned = list[:min(len(list), maxOwned)]; len(list) > maxOwned && !strings.Contains(s.Warning, forgotten) {
+		s.warn(forgotten)
+	}
 }
 
 // former reports whether the current spec no longer refers to the endpoint. Somebody else may then

@@ -31,6 +31,8 @@ type reconcileState struct {
 	Trouble   doubt `json:",omitzero"`
 	Throttled bool  `json:",omitempty"`
 
+	Retired retirements `json:",omitempty"`
+
 	removalState
 }
 
@@ -147,7 +149,7 @@ func (s reconcileState) about(spec Spec) bool {
 func (s reconcileState) restart(spec Spec) reconcileState {
 	return reconcileState{
 		Result:  Reconciliation{Service: ServiceSnapshot{NodeGroup: spec.NodeGroup}, Endpoint: EndpointSnapshot{ID: spec.EndpointID}},
-		History: history{Paired: s.History.Paired}, Named: spec.NodeGroup.ID != "", removalState: s.removalState,
+		History: history{Paired: s.History.Paired}, Named: spec.NodeGroup.ID != "", Retired: s.Retired, removalState: s.removalState,
 	}
 }
 

@@ -22,7 +22,7 @@ func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool
 		ctx = tidbcloud.WithBudget(ctx, new(tidbcloud.Budget))
 	}
 	r.resumable, r.member, r.memory, r.history = true, true, last.Memory, last.History
-	r.Trouble, r.last = last.Trouble, last.Result.Endpoint
+	r.Trouble, r.last, r.retired = last.Trouble, last.Result.Endpoint, r.client.restoreRetirements(last.Retired)
 	r.adjustClock(last.Result.Looked, last.Result.Looked.Add(last.Result.After), time.Now())
 	trouble := r.Trouble
 	r.Trouble = doubt{}
@@ -172,11 +172,11 @@ func (r *run) afterFailure(err error) time.Duration {
 func (r *run) snapshotState(last reconcileState) reconcileState {
 	state := reconcileState{
 		Result: Reconciliation{Action: r.Action, Begun: r.Begun.actions(), Looked: time.Now(), Service: r.service.Snapshot(), Endpoint: r.endpoint.Snapshot()},
-		Memory: r.memory, History: r.history, Spec: r.spec.fingerprint(), Named: r.spec.NodeGroup.ID != "", removalState: last.removalState,
+		Memory: r.memory, History: r.history, Spec: r.spec.fingerprint(), Named: r.spec.NodeGroup.ID != "", Retired: r.retired, removalState: last.removalState,
 	}
 	state.Memory.Unsure, state.Memory.Trouble = false, doubt{} // the next call reads before it changes anything
 	if !r.goal.removes {
-		state.Owned = r.claim(state.Owned)
+		state.own(r.claim(state.Owned))
 	}
 	return state
 }
@@ -211,9 +211,6 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		if r.Refused.err != nil && r.Refused.confirmed(r.refusedFor(), time.Now()) {
 			m.Refused = r.Refused.settled()
 		}
-	}
-	if m.Replacing && r.Deleted == (tried{}) && m.Begun == (tried{}) {
-		m.Replacing, m.Replaced = false, m.Replaced-1 // the replacement has not deleted anything
 	}
 	state.Memory, state.Result.Begun = m, nil
 	if errors.Is(err, ErrTemporary) {

@@ -18,10 +18,12 @@ import (
 // the run retries for a limited time.
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
+	registration := r.endpoint.Snapshot().Connection.ID
 	err := action.info().send(r, ctx)
 	_, limited := limitedUntil(err)
 	if (action == ActionDeleteEndpoint || action == ActionUnregister) && !limited && !rejected(err) {
 		r.Deleted.set(action, true)
+		r.retire(registration)
 	}
 	if err == nil {
 		r.Refused = doubt{}
@@ -198,8 +200,11 @@ func (r *run) beginCreate(ctx context.Context) error {
 		}
 		return r.refreshAzure(ctx) // the operation may be too new to be readable
 	}}
-	if dangling && r.reply != nil && r.reply.StatusCode == http.StatusCreated {
-		r.pair(pairing{Registration: snapshot.Connection.ID, Gone: true})
+	if r.reply != nil && r.reply.StatusCode == http.StatusCreated {
+		if dangling {
+			r.pair(pairing{Registration: snapshot.Connection.ID, Gone: true})
+		}
+		r.retire(r.Paired.Registration)
 	}
 	r.endpoint.setAzure(privatelink.PrivateEndpoint{
 		Location: service.Region, ProvisioningState: privatelink.ProvisioningStateUpdating, SubnetID: r.spec.SubnetID, NetworkInterfaceID: interfaceIn(r.reply),
@@ -227,6 +232,7 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 	if now.ProvisioningState == "" {
 		return r.client.azure.BeginCreatePrivateEndpoint(ctx, now.ID, parameters, nil)
 	}
+	parameters.Tags = r.tagsForExisting(ctx)
 	return r.client.azure.BeginRepairPrivateEndpoint(ctx, now.ID, parameters, nil)
 }
 
@@ -321,7 +327,8 @@ func (r *run) beginDelete(ctx context.Context) error {
 		r.pair(pair(now))
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
-	r.Orphaned, r.Unproven = now.Connection.ID, pending || !now.Connection.Status.registered()
+	mayBeRecreated := now.Connection.Message != "" || r.situation().retired
+	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
@@ -343,6 +350,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 	}
 	r.operation = &operation{poller.Poll, poller.Done, func(ctx context.Context) error {
 		_, err := poller.Result(ctx)
+		r.Unproven = r.Unproven || operationFailed(err)
 		if lookErr := r.refreshAzure(ctx); lookErr != nil || !operationFailed(err) {
 			return lookErr
 		}

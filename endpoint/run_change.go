@@ -31,6 +31,19 @@ func (r *run) change(ctx context.Context) (attempted bool, err error) {
 			return false, nil // the endpoint was registered in the meantime
 		}
 	}
+	if r.outdatedRead() {
+		checked := r.endpoint.Snapshot()
+		if err := r.heed(ctx, func(ctx context.Context) error { return r.tolerate(ctx, r.endpoint.readAzure(ctx, addressSkipped)) }); err != nil {
+			return false, err
+		}
+		if now := r.endpoint.Snapshot(); r.blind() || !sameInAzure(checked, now) {
+			r.Unsure = true // read everything before the next change
+			return false, r.choose()
+		}
+	}
+	if err := r.requireOwnerTag(ctx); err != nil {
+		return true, err
+	}
 	r.Awaited = "" // what follows is another wait
 	return true, r.heed(ctx, func(ctx context.Context) error { return r.act(ctx, action) })
 }
@@ -83,6 +96,20 @@ func (r *run) late() bool {
 		return false // nothing can revive the registration of an endpoint that this run has deleted
 	}
 	return age > decidedFor
+}
+
+// outdatedRead reports whether the change would delete or repair a private endpoint that was read too
+// long ago, because later requests were throttled or slow. Somebody may have reused its name since.
+func (r *run) outdatedRead() bool {
+	repairs := r.Action == ActionCreateEndpoint && r.endpoint.Snapshot().ProvisioningState != ""
+	return (repairs || r.Action == ActionDeleteEndpoint) && !r.hidden && time.Since(r.azureRead) > decidedFor
+}
+
+// sameInAzure reports whether two reads show the same private endpoint. The second need not show its
+// IP address.
+func sameInAzure(before, after EndpointSnapshot) bool {
+	after.PrivateIPAddress = cmp.Or(after.PrivateIPAddress, before.PrivateIPAddress)
+	return before == after
 }
 
 // rechecks reports whether the next step reads the endpoint before it makes its change.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 
@@ -36,7 +37,12 @@ func (r *run) refresh(ctx context.Context) error {
 }
 
 // refreshAzure reads Azure's view.
-func (r *run) refreshAzure(ctx context.Context) error {
+func (r *run) refreshAzure(ctx context.Context) (err error) {
+	defer func(start time.Time) {
+		if err == nil {
+			r.azureRead = start
+		}
+	}(time.Now())
 	if !r.goal.removes {
 		return r.endpoint.readAzure(ctx, addressNeeded)
 	}
@@ -44,7 +50,7 @@ func (r *run) refreshAzure(ctx context.Context) error {
 	if r.goal.plans || r.spec.PrivateIPAddress != "" {
 		address = addressShown
 	}
-	err := r.endpoint.readAzure(ctx, address)
+	err = r.endpoint.readAzure(ctx, address)
 	if r.hidden = false; errors.Is(err, ErrPermission) {
 		return r.readDenied(err)
 	}

@@ -70,7 +70,7 @@ func (r *run) beginUpdateTags(ctx context.Context) error {
 	r.begin(ActionUpdateTags)
 	checked := r.endpoint.Snapshot()
 	options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{IfSubnetID: checked.SubnetID, IfNetworkInterfaceID: checked.NetworkInterfaceID}
-	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(pipeline.Once(ctx), id, r.spec.Tags, options)
+	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(pipeline.Once(ctx), id, r.tagsForExisting(ctx), options)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		r.Begun.set(ActionUpdateTags, false)

@@ -164,6 +164,9 @@ func dead(status privatelink.ConnectionStatus) bool {
 	return false
 }
 
+// alive reports whether Azure has a private endpoint whose connection is, or can become, Approved.
+func (s EndpointSnapshot) alive() bool { return s.ProvisioningState != "" && !dead(s.ConnectionStatus) }
+
 // onlyRegistered reports whether TiDB Cloud has a registration and Azure has no private endpoint.
 func (s EndpointSnapshot) onlyRegistered() bool {
 	return s.ProvisioningState == "" && s.Connection.Status.registered()

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -181,7 +181,7 @@ func (s *session) readSpecs(ctx context.Context, listed []endpoint.Connection, f
 func exportedSpec(group endpoint.NodeGroupID, e privatelink.PrivateEndpoint) endpoint.Spec {
 	spec := endpoint.Spec{NodeGroup: group, EndpointID: e.ID, SubnetID: e.SubnetID, Tags: maps.Clone(e.Tags)}
 	// Azure services keep their own data in tags that begin with "hidden-".
-	maps.DeleteFunc(spec.Tags, func(key, _ string) bool { return prune.Reserved(key) || strings.HasPrefix(key, "hidden-") })
+	maps.DeleteFunc(spec.Tags, func(key, _ string) bool { return ownertag.Reserved(key) || strings.HasPrefix(key, "hidden-") })
 	if nic := lastSegment(e.NetworkInterfaceID); !generatedInterface.MatchString(nic) {
 		spec.CustomNetworkInterfaceName = nic
 	}

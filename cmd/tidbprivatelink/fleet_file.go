@@ -14,7 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
 )
 
@@ -282,7 +282,7 @@ func (p *fleetParser) member(fields []field, m *fleetMember) (problems []error) 
 		*pasted = failure.Pasted(*pasted)
 	}
 	for key := range m.Tags {
-		if prune.Reserved(key) {
+		if ownertag.Reserved(key) {
 			problems = append(problems, fmt.Errorf("the tag %q is reserved for recording which fleet created an endpoint; remove it", key))
 		}
 	}

@@ -11,7 +11,9 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // deletionView is the JSON and YAML output for an endpoint that --prune or --delete selects.
@@ -46,7 +48,7 @@ func (r *fleetRun) warnOfOtherFleets() {
 	}
 	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
 		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other),
-			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", prune.FleetTag, r.file.Name))
+			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", ownertag.Fleet, r.file.Name))
 	}
 }
 
@@ -78,15 +80,19 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 	if o := r.options; (o.dryRun || !o.yes) && r.checkLimit() == nil { // somebody will review the plan
 		r.owner.AddWarnings(ctx, r.deletions.Targets, o.concurrency)
 	}
-	var adopted []string
-	for _, id := range r.deletions.Adopted {
-		adopted = append(adopted, id.Name)
+	warnOf := func(ids []privatelink.PrivateEndpointID, problem, remedy string) {
+		var names []string
+		for _, id := range ids {
+			names = append(names, id.Name)
+		}
+		if len(names) > 0 {
+			r.warn(names, problem, remedy)
+		}
 	}
-	if len(adopted) > 0 {
-		r.warn(adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
-	}
+	warnOf(r.deletions.Adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
+	warnOf(r.deletions.Missing, "listed in the file but not found in Azure", "if such an endpoint was created in the last two minutes, wait and run the command again")
 	for _, id := range r.deletions.Orphans {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud but was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration", id))
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration", id))
 	}
 	for _, subscription := range r.deletions.Unsearched {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))

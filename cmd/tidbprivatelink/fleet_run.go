@@ -158,7 +158,7 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 		}
 	}
 	specs, entries := r.readable()
-	for result := range s.client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.concurrency}) {
+	for result := range r.owner.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.concurrency}) {
 		i := entries[result.Index]
 		if finished(i, result.Err); result.Err == nil {
 			snapshots[i] = result.Endpoint.Snapshot()

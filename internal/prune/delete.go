@@ -1,17 +1,16 @@
 package prune
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // batchSize is the number of endpoints that are deleted together. They share their reads of TiDB
@@ -39,7 +38,7 @@ func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int)
 	var removal endpoint.Fleet
 	errs, index := make([]error, len(batch)), map[string]int{}
 	for i, target := range batch {
-		if errs[i] = f.checkOwner(ctx, target); errs[i] != nil {
+		if errs[i] = cmp.Or(target.Err, ctx.Err()); errs[i] != nil {
 			continue
 		}
 		if errs[i] = removal.Set(target.Spec); errs[i] == nil {
@@ -47,7 +46,7 @@ func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int)
 			index[key(target.Spec.EndpointID)] = i
 		}
 	}
-	stopped := f.finish(ctx, &removal, concurrency)
+	stopped := f.finish(ownertag.NewContext(ctx, f.Name), &removal, concurrency)
 	for _, m := range removal.Members() { // deleted endpoints have left the fleet
 		i := index[key(m.Spec.EndpointID)]
 		if errs[i] = m.Err; m.Err == nil {
@@ -58,27 +57,6 @@ func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int)
 		}
 	}
 	return errs
-}
-
-// checkOwner reads the tag again, because minutes can pass between the plan and the deletion.
-func (f Fleet) checkOwner(ctx context.Context, target Target) error {
-	if target.Err != nil {
-		return target.Err
-	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	e, err := f.Azure.GetPrivateEndpoint(ctx, target.Spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-	switch {
-	case errors.Is(err, privatelink.ErrNotFound):
-		return nil // its registration may still exist
-	case err == nil && !f.owns(e):
-		return &endpoint.Error{
-			Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
-			Found: fmt.Sprintf("its %s tag changed after the plan was made, so it was not deleted", FleetTag),
-		}
-	}
-	return err
 }
 
 // finish steps a fleet until no member has work left.

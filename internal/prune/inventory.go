@@ -58,8 +58,9 @@ type registration struct {
 }
 
 // registrations lists the endpoints of all clusters. Without a project ID the API may cover only the
-// default project (described), so the projects of the given clusters are listed too if necessary.
-func (f Fleet) registrations(ctx context.Context, clusters []string) ([]registration, error) {
+// default project (described), so the projects of the given clusters are listed too if necessary. With
+// allProjects, so is every project that the API key can see.
+func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects bool) ([]registration, error) {
 	var all []registration
 	seen, projects := map[string]bool{}, []string{}
 	list := func(project string) error {
@@ -95,5 +96,36 @@ func (f Fleet) registrations(ctx context.Context, clusters []string) ([]registra
 			return nil, err
 		}
 	}
+	if !allProjects {
+		return all, nil
+	}
+	others, err := f.projectIDs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, project := range others {
+		if slices.Contains(projects, project) {
+			continue
+		}
+		if err := list(project); err != nil && !errors.Is(err, tidbcloud.ErrPermission) {
+			return nil, err
+		}
+	}
 	return all, nil
+}
+
+// projectIDs returns the projects that the API key can see. It returns none if the key may not list projects.
+func (f Fleet) projectIDs(ctx context.Context) (ids []string, err error) {
+	for pager := f.TiDB.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: 100}); pager.More(); {
+		page, err := pager.NextPage(ctx)
+		if errors.Is(err, tidbcloud.ErrPermission) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		for _, project := range page.Projects {
+			ids = append(ids, project.ID)
+		}
+	}
+	return ids, nil
 }

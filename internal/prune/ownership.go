@@ -8,27 +8,15 @@ package prune
 import (
 	"context"
 	"errors"
+	"iter"
 	"maps"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
-
-// The tags that record ownership. They are stored data, so their names and formats must not change.
-const (
-	// FleetTag contains the name of the fleet that created the endpoint.
-	FleetTag = "tidbprivatelink-fleet"
-	// ClusterTag contains CLUSTER_ID, or CLUSTER_ID/NODE_GROUP_ID if the spec had a node group. Azure
-	// shows only the endpoint service, which cannot be traced to a cluster that was deleted.
-	ClusterTag = "tidbprivatelink-cluster"
-)
-
-// Reserved reports whether a tag name is FleetTag or ClusterTag. Azure ignores the case of tag names.
-func Reserved(name string) bool {
-	return strings.EqualFold(name, FleetTag) || strings.EqualFold(name, ClusterTag)
-}
 
 // Fleet is a named fleet and the clients that manage it. All fields are required.
 type Fleet struct {
@@ -79,17 +67,23 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 	return members
 }
 
+// ConnectAll connects the specs of members. Unlike a direct call of [endpoint.Client.ConnectAll], it
+// never writes the ownership tags to an endpoint that exists.
+func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.ConnectAllOptions) iter.Seq[endpoint.ConnectAllResult] {
+	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
+}
+
 func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool) Member {
 	if exists && !f.owns(existing) {
-		return Member{Spec: spec, OtherFleet: tag(existing, FleetTag)}
+		return Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
 	}
-	tags := map[string]string{FleetTag: f.Name, ClusterTag: strings.TrimSuffix(spec.NodeGroup.Cluster+"/"+spec.NodeGroup.ID, "/")}
+	tags := map[string]string{ownertag.Fleet: f.Name, ownertag.Cluster: strings.TrimSuffix(spec.NodeGroup.Cluster+"/"+spec.NodeGroup.ID, "/")}
 	if !exists {
-		// If the list was stale and the endpoint does exist, an update would take it over.
+		// If the list was stale and the endpoint does exist, it may be somebody else's.
 		spec.UpdateTags = false
 	} else if group := nodeGroupOf(existing); group.Cluster != "" {
 		// The file may spell the same name or node group differently by now.
-		tags[FleetTag], tags[ClusterTag] = tag(existing, FleetTag), tag(existing, ClusterTag)
+		tags[ownertag.Fleet], tags[ownertag.Cluster] = ownertag.Value(existing.Tags, ownertag.Fleet), ownertag.Value(existing.Tags, ownertag.Cluster)
 	}
 	maps.Copy(tags, spec.Tags)
 	spec.Tags = tags
@@ -97,19 +91,10 @@ func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, 
 }
 
 func (f Fleet) owns(e privatelink.PrivateEndpoint) bool {
-	return f.Name != "" && strings.EqualFold(tag(e, FleetTag), f.Name)
+	return ownertag.Owns(f.Name, e.Tags)
 }
 
 func nodeGroupOf(e privatelink.PrivateEndpoint) endpoint.NodeGroupID {
-	cluster, group, _ := strings.Cut(tag(e, ClusterTag), "/")
+	cluster, group, _ := strings.Cut(ownertag.Value(e.Tags, ownertag.Cluster), "/")
 	return endpoint.NodeGroupID{Cluster: cluster, ID: group}
-}
-
-func tag(e privatelink.PrivateEndpoint, name string) string {
-	for have, value := range e.Tags {
-		if strings.EqualFold(have, name) {
-			return value
-		}
-	}
-	return ""
 }

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // Scope describes where a fleet is applied. Listed adds its own clusters and resource groups.
@@ -43,7 +43,7 @@ type Target struct {
 // ErrOtherCluster is the error of a Target whose cluster is outside the Scope.
 var ErrOtherCluster = errors.New("the endpoint has the fleet's tag, but the fleet file does not use its cluster")
 
-var errNoCluster = errors.New("the endpoint has the fleet's tag, but its " + ClusterTag + " tag is missing; restore the tag, or delete the endpoint with the disconnect command")
+var errNoCluster = errors.New("the endpoint has the fleet's tag, but its " + ownertag.Cluster + " tag is missing; restore the tag, or delete the endpoint with the disconnect command")
 
 // Plan is what pruning would delete, and what it would leave.
 type Plan struct {
@@ -53,8 +53,12 @@ type Plan struct {
 	Kept int
 	// Adopted are the listed endpoints that DeleteListed leaves because the fleet did not create them.
 	Adopted []privatelink.PrivateEndpointID
-	// Orphans are registered with a cluster in scope but do not exist in Azure. An interrupted deletion
-	// leaves such a registration, and the tags that would prove its ownership are gone.
+	// Missing are the listed endpoints that DeleteListed finds in neither cloud. Azure may not show an
+	// endpoint that was created a moment ago.
+	Missing []privatelink.PrivateEndpointID
+	// Orphans are registered with a cluster in scope, but do not exist in Azure or now connect to another
+	// service. An interrupted deletion leaves such a registration, and the tags that would prove its
+	// ownership are gone.
 	Orphans []privatelink.PrivateEndpointID
 	// Unsearched are the subscriptions that a cluster in scope uses but the caller cannot list entirely.
 	Unsearched []string
@@ -87,7 +91,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 			groups[g] = required
 		}
 	}
-	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)))
+	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -104,19 +108,24 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	if plan.Unsearched, err = f.search(ctx, found, groups); err != nil {
 		return Plan{}, err
 	}
-	addresses := map[string]string{}
+	addresses, services := map[string]string{}, services{}
 	for _, r := range registrations {
-		addresses[key(r.id)] = r.PrivateIPAddress
-		if _, ok := found[key(r.id)]; ok || !inScope(r.ClusterID) {
-			continue
-		}
-		// A list can lag behind, or omit what a narrow role may read.
-		switch err := found.add(ctx, f.Azure, r.id); {
-		case errors.Is(err, privatelink.ErrNotFound):
-			if lasting(r.EndpointState) && (scope.DeleteListed || !listed[key(r.id)]) {
-				plan.Orphans = append(plan.Orphans, r.id)
+		id, orphaned := key(r.id), false
+		if inScope(r.ClusterID) {
+			if orphaned, err = f.orphaned(ctx, r, found, services); err != nil {
+				return Plan{}, err
 			}
-		case err != nil && !inaccessible(err):
+		}
+		// A listed endpoint that is missing is about to be re-created.
+		if _, reused := found[id]; orphaned && (reused || scope.DeleteListed || !listed[id]) {
+			plan.Orphans = append(plan.Orphans, r.id)
+		}
+		if !orphaned {
+			addresses[id] = r.PrivateIPAddress
+		}
+	}
+	if scope.DeleteListed {
+		if plan.Missing, err = f.missing(ctx, scope.Listed, found, plan.Orphans); err != nil {
 			return Plan{}, err
 		}
 	}
@@ -139,11 +148,6 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		}
 	}
 	return plan, nil
-}
-
-// lasting reports whether a registration in this state stays until somebody deletes it.
-func lasting(state tidbcloud.EndpointState) bool {
-	return endpoint.Status(state) != endpoint.StatusDiscovered && endpoint.Status(state) != endpoint.StatusDeleting
 }
 
 // specOf returns a spec for deleting an endpoint. Azure gives each network interface a unique name, so

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -162,7 +163,7 @@ func TestRoleThatCannotListTheSubscription(t *testing.T) {
 func TestEndpointWithoutClusterTagIsReported(t *testing.T) {
 	test(t, func(f fixture) {
 		spec := f.spec("copied")
-		spec.Tags = map[string]string{strings.ToUpper(prune.FleetTag): "Shop"}
+		spec.Tags = map[string]string{strings.ToUpper(ownertag.Fleet): "Shop"}
 		_, err := f.Client.Connect(f.Context(), spec, nil)
 		f.check(err)
 		if plan := f.plan(f.onlyKept()); len(plan.Targets) != 1 || plan.Deletions() != 0 {
@@ -176,7 +177,7 @@ func TestEndpointThatChangesHandsAfterThePlan(t *testing.T) {
 		retagged, recreated := f.spec("retagged"), f.spec("recreated")
 		f.connect(retagged, recreated)
 		targets := f.plan(f.onlyKept()).Targets
-		_, err := f.Azure.BeginUpdatePrivateEndpointTags(f.Context(), retagged.EndpointID, map[string]string{prune.FleetTag: "billing"}, nil)
+		_, err := f.Azure.BeginUpdatePrivateEndpointTags(f.Context(), retagged.EndpointID, map[string]string{ownertag.Fleet: "billing"}, nil)
 		f.check(err)
 		f.check(f.Client.Disconnect(f.Context(), recreated, nil))
 		f.connect(recreated) // a later revision of the file lists it again

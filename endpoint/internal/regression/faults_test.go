@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -53,5 +54,52 @@ func (w testbed) clientSeeing(text, inPlaceOf string) *endpoint.Client {
 		body = bytes.ReplaceAll(body, []byte(inPlaceOf), []byte(text))
 		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 		return response, err
+	})
+}
+
+// replica is a wire that can repeat the responses to earlier reads, as a replica that lags does.
+type replica struct {
+	testbed
+	bodies map[string]string
+	until  time.Time
+}
+
+// remember stores the responses to the reads that read sends.
+func (w testbed) remember(read func(*endpoint.Client)) *replica {
+	r := &replica{testbed: w, bodies: map[string]string{}}
+	read(w.client(w.Simulator.Account().APIKey, func(request *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(request)
+		if err != nil || request.Method != http.MethodGet || response.StatusCode != http.StatusOK {
+			return response, err
+		}
+		body, err := io.ReadAll(response.Body)
+		r.bodies[request.URL.String()], response.Body = string(body), io.NopCloser(bytes.NewReader(body))
+		return response, err
+	}))
+	return r
+}
+
+// lagFor makes the replica's clients get the stored responses for a while.
+func (r *replica) lagFor(d time.Duration) { r.until = time.Now().Add(d) }
+
+// process returns a new client that reads from the replica.
+func (r *replica) process() *endpoint.Client {
+	return r.client(r.Simulator.Account().APIKey, func(request *http.Request) (*http.Response, error) {
+		if body, ok := r.bodies[request.URL.String()]; ok && request.Method == http.MethodGet && time.Now().Before(r.until) {
+			return answer(request, http.StatusOK, body)
+		}
+		return r.Simulator.Do(request)
+	})
+}
+
+// rememberReady returns a replica that has stored the reads of the testbed's ready endpoint.
+func (w testbed) rememberReady() *replica {
+	return w.remember(func(client *endpoint.Client) {
+		_, err := client.Connect(w.t.Context(), w.Spec, nil)
+		check(w.t, err)
+		fleet := fleetOf(w.t, w.Spec)
+		finish(w.t, client, fleet)
+		fleet.LookNow() // now that the fleet knows the project, its list has another URL
+		finish(w.t, client, fleet)
 	})
 }

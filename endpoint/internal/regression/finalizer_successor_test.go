@@ -2,6 +2,7 @@ package regression
 
 import (
 	"fmt"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -121,4 +122,55 @@ func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
 			t.Errorf("the finalizer has deleted the neighbor's registration, and returns %v, %q", err, result.Message)
 		}
 	})
+}
+
+// The response to a creation is lost. A finalizer reads that endpoint and deletes it, and the object is
+// then wanted again under another name. A neighbor that uses the former name a day later keeps its endpoint.
+func TestFinalizerRecordsTheEndpointThatItReads(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 5 * time.Second, Steady: true}))
+		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindLoseReply}))
+		result, err := w.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{})
+		check(t, err)
+		time.Sleep(time.Minute)
+		_, state := w.callUntil((*endpoint.Client).ReconcileDisconnect, w.Spec, result.State, endpoint.ActionDeleteEndpoint)
+		renamed := withAnotherName(w.Spec)
+		state = w.reconciled(renamed, state)
+		time.Sleep(24 * time.Hour)
+		theirs := w.connect(w.Spec)
+		result, err = w.finalized(renamed, state)
+		if check(t, err); !w.works(theirs) {
+			t.Errorf("the finalizer has deleted a neighbor's working endpoint, with the message %q", result.Message)
+		}
+	})
+}
+
+// The finalizer has unregistered a rejected former endpoint with a custom interface name, and is then
+// stopped for a day. A neighbor reuses the name and registers its endpoint. The finalizer skips that
+// endpoint, even if TiDB Cloud's first read does not show the new registration yet.
+func TestResumedFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) {
+	t.Parallel()
+	for _, lag := range []time.Duration{0, 30 * time.Second} {
+		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			spec, renamed := w.Spec, withAnotherName(w.Spec)
+			spec.CustomNetworkInterfaceName = "orders-nic"
+			state := w.reconciled(spec, "")
+			check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+			_, state = w.callUntil((*endpoint.Client).ReconcileDisconnect, renamed, state, endpoint.ActionUnregister)
+			w.deleteInAzure(spec.EndpointID)
+			time.Sleep(24 * time.Hour)
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: lag, Steady: true}))
+			w.callUntil((*endpoint.Client).Reconcile, spec, "", endpoint.ActionAccept)
+			time.Sleep(10 * time.Second)
+			before := w.remains()
+			result, err := w.finalized(renamed, state)
+			if check(t, err); w.remains() != before {
+				t.Errorf("the neighbor had %s, and now has %q; the message is %q", before, w.remains(), result.Message)
+			}
+		})
+	}
 }

@@ -227,3 +227,20 @@ func (w testbed) wantNothingSilentlyLeft(result endpoint.Reconciliation, err err
 		w.t.Errorf("the removal succeeds without a warning, and leaves %s", left)
 	}
 }
+
+// The object is renamed, and the result of the call that creates the new endpoint is lost. The cluster
+// is then removed from the spec. The endpoint ID is unchanged, so the endpoint is deleted or reported.
+func TestFinalizerWithoutAClusterReportsAnUnrecordedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		renamed := withAnotherName(w.Spec)
+		state := w.loseCreation(renamed, w.reconciled(w.Spec, ""))
+		renamed.NodeGroup = endpoint.NodeGroupID{}
+		result, err := w.finalized(renamed, state)
+		if !errors.Is(err, endpoint.ErrInvalidArgument) {
+			check(t, err)
+		}
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}

@@ -248,3 +248,28 @@ func TestSetAfterALostDeletion(t *testing.T) {
 		}
 	})
 }
+
+// A member never matched, because a neighbor's endpoint has its name, so its removal fails. The neighbor
+// then deletes that endpoint in Azure. A retry of the removal must leave the neighbor's registration alone.
+func TestRetriedRemovalSparesANeighborsRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs, ours := w.connect(w.Spec), w.Spec
+		ours.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		fleet := fleetOf(t, ours)
+		finishSaved(t, w.Client, fleet)
+		fleet.Remove(ours.EndpointID)
+		finishSaved(t, w.Client, fleet)
+		if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
+			t.Fatalf("the error is %v, want ErrMismatch", err)
+		}
+		w.deleteInAzure(theirs.ID)
+		time.Sleep(time.Hour)
+		_, err := w.Client.StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
+		check(t, err)
+		if finishSaved(t, w.Client, fleet); w.stateOf(theirs.Connection.ID) == "" {
+			t.Errorf("the fleet deleted registration %s, whose endpoint it had rejected as somebody else's", theirs.Connection.ID)
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -164,6 +165,42 @@ func TestSecondRemovalAfterALostCreation(t *testing.T) {
 		result, err := w.finalized(w.Spec, state)
 		if left := w.remains(); left != "" && err == nil && result.Message == "" {
 			t.Errorf("ReconcileDisconnect succeeds without a warning, and leaves %s", left)
+		}
+	})
+}
+
+// The first deletion of a replacement is throttled, so nothing has changed yet. The user then sets
+// MaxReplacements to 0 to keep the endpoint. Reconcile deletes nothing and returns ErrUnusable.
+func TestDisablingReplacementsStopsOneThatHasDeletedNothing(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		throttled := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodDelete {
+				throttled = true
+				return tooMany(r, "300")
+			}
+			return w.Simulator.Do(r)
+		})
+		var result endpoint.Reconciliation
+		var err error
+		for calls := 0; !throttled; calls++ {
+			if calls == 100 {
+				t.Fatal("no call starts a replacement")
+			}
+			result, err = client.Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: result.State})
+			check(t, err)
+			time.Sleep(result.After)
+		}
+		spec.MaxReplacements = 0
+		for calls := 0; calls < 100 && err == nil && result.Action != endpoint.ActionNone; calls++ {
+			result, err = w.process().Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: result.State})
+			time.Sleep(result.After)
+		}
+		if n := w.deletions(); n > 0 || !errors.Is(err, endpoint.ErrUnusable) {
+			t.Errorf("with MaxReplacements 0, Reconcile has made %d deletions and returns %v", n, err)
 		}
 	})
 }

@@ -257,3 +257,35 @@ func TestLeftoverRegistrationDoesNotProveTheAddress(t *testing.T) {
 		})
 	}
 }
+
+// Two endpoint services have the same name, and the first has a leftover registration. An endpoint
+// that connects to the second by its alias must survive a removal at the first.
+func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
+	t.Parallel()
+	setUp := func(t *testing.T) (testbed, *endpoint.Client, endpoint.Spec) {
+		w := newTestbed(t, simulator.Options{})
+		first := w.alias(w.connect(w.Spec).ServiceID)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.createInAzure(second, alias)
+		return w, w.clientSeeing(first.Name, alias.Name), second
+	}
+	bubble(t, "Delete of a working endpoint", func(t *testing.T) {
+		w, client, second := setUp(t)
+		working := w.connect(second)
+		err := w.handle(client).Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		if !errors.Is(err, endpoint.ErrMismatch) || !w.works(working) {
+			t.Errorf("Delete returns %v, and the other cluster's endpoint works: %t", err, w.works(working))
+		}
+	})
+	bubble(t, "Disconnect during the acceptance", func(t *testing.T) {
+		w, client, second := setUp(t)
+		w.callUntil((*endpoint.Client).Reconcile, second, "", endpoint.ActionAccept)
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		if left := len(w.Simulator.Snapshot().PrivateEndpoints); !errors.Is(err, endpoint.ErrMismatch) || left != 1 {
+			t.Errorf("Disconnect returns %v, and %d private endpoints remain, want the other cluster's", err, left)
+		}
+	})
+}

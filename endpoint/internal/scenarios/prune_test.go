@@ -19,6 +19,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -100,7 +101,7 @@ func (p *pruning) disturb() {
 		must(p.Client.Connect(ctx, spec, nil))
 	case 3:
 		if inAzure, _ := p.present(name); inAzure {
-			must(p.Azure.BeginUpdatePrivateEndpointTags(ctx, spec.EndpointID, map[string]string{prune.FleetTag: "billing"}, nil))
+			must(p.Azure.BeginUpdatePrivateEndpointTags(ctx, spec.EndpointID, map[string]string{ownertag.Fleet: "billing"}, nil))
 			p.ours[name] = false
 		}
 	case 4:
@@ -155,7 +156,7 @@ func (p *pruning) apply(last bool) {
 			readable = append(readable, m.Spec)
 		}
 	}
-	for range fleet.Client.ConnectAll(ctx, readable, nil) { // a name can be blocked by a leftover
+	for range fleet.ConnectAll(ctx, readable, nil) { // a name can be blocked by a leftover
 	}
 	time.Sleep(time.Minute)
 	// The default cluster is outside the default project, which a plain list may not cover.

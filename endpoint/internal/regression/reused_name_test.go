@@ -1,0 +1,156 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// One request of a deletion or a replacement takes ten minutes. Meanwhile, the endpoint is deleted and
+// another team reuses its name. Whichever request it is, the other team keeps its endpoint.
+func TestNameReusedDuringASlowRequest(t *testing.T) {
+	t.Parallel()
+	calls := map[string]func(testbed) func(*endpoint.Client) error{
+		"Disconnect": func(w testbed) func(*endpoint.Client) error {
+			spec := w.Spec
+			spec.PrivateIPAddress = w.connect(spec).PrivateIPAddress
+			return func(client *endpoint.Client) error { return client.Disconnect(w.t.Context(), spec, nil) }
+		},
+		"replacement": func(w testbed) func(*endpoint.Client) error {
+			spec := w.failAcceptance()
+			return func(client *endpoint.Client) error {
+				_, err := client.Connect(w.t.Context(), spec, nil)
+				return err
+			}
+		},
+	}
+	for name, prepare := range calls {
+		for slow, more := 1, true; more; slow++ {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTestbed(t, simulator.Options{})
+				call, theirs := prepare(w), w.Spec
+				theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+				var seen endpoint.EndpointSnapshot
+				requests := 0
+				err := call(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+					if more = more && r.Method != http.MethodDelete; more && !strings.Contains(r.URL.Host, "login.") {
+						if requests++; requests == slow {
+							check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+							seen = w.connect(theirs)
+						}
+					}
+					return w.Simulator.Do(r)
+				}))
+				if more = requests >= slow; more && !w.works(seen) {
+					t.Errorf("%s, slow request %d: the other team's endpoint is gone: %v", name, slow, err)
+				}
+			})
+		}
+	}
+}
+
+// Stale reads of both clouds show a deleted endpoint as ready. Connecting creates a new endpoint.
+func TestConnectJustAfterARemoval(t *testing.T) {
+	t.Parallel()
+	start := func(t *testing.T) (testbed, *replica) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		return w, w.rememberReady()
+	}
+	wantWorking := func(w testbed, seen endpoint.EndpointSnapshot) {
+		if w.t.Helper(); !w.works(seen) {
+			w.t.Errorf("registration %s is reported as ready, but it does not work", seen.Connection.ID)
+		}
+	}
+	bubble(t, "Connect", func(t *testing.T) {
+		w, stale := start(t)
+		client := stale.process()
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		stale.lagFor(30 * time.Second)
+		connected, err := client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		wantWorking(w, connected.Snapshot())
+	})
+	bubble(t, "Reconcile", func(t *testing.T) {
+		w, stale := start(t)
+		result, err := w.finalized(w.Spec, "")
+		check(t, err)
+		stale.lagFor(30 * time.Second)
+		for result.Action = ""; result.Action != endpoint.ActionNone; time.Sleep(result.After) {
+			result, err = stale.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: result.State})
+			check(t, err)
+		}
+		wantWorking(w, result.Endpoint)
+	})
+	bubble(t, "fleet", func(t *testing.T) {
+		w, stale := start(t)
+		fleet := fleetOf(t, w.Spec)
+		finish(t, w.Client, fleet)
+		fleet.Remove(w.Spec.ID())
+		finish(t, w.Client, fleet)
+		time.Sleep(time.Second)
+		stale.lagFor(30 * time.Second)
+		check(t, fleet.Set(w.Spec))
+		finishSaved(t, stale.process(), fleet)
+		member, _ := fleet.Member(w.Spec.ID())
+		check(t, member.Err)
+		wantWorking(w, member.Endpoint)
+	})
+}
+
+// Stale reads show the deletion of a predecessor while Azure fails to delete the current endpoint.
+func TestFailedDeletionOfARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	removals := map[string]func(testbed) error{
+		"Disconnect": func(w testbed) error { return w.process().Disconnect(w.t.Context(), w.Spec, nil) },
+		"ReconcileDisconnect": func(w testbed) error {
+			_, err := w.finalized(w.Spec, "")
+			return err
+		},
+	}
+	for name, remove := range removals {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			w.connect(w.Spec)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 115 * time.Second, Steady: true}))
+			_, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
+			check(t, err)
+			time.Sleep(100 * time.Second)
+			w.startCreating(w.Spec)
+			time.Sleep(10 * time.Second)
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Path: w.Spec.EndpointID.String(), Kind: simulator.FaultKindRefuse, Later: true}))
+			if err := remove(w); err == nil && w.remains() != "" {
+				t.Errorf("the removal succeeds and leaves %s", w.remains())
+			}
+		})
+	}
+}
+
+// The endpoint is moved to another subnet and the spec is changed back. One stale read shows the first
+// endpoint. The finalizer still deletes the second.
+func TestFinalizerAfterAnUndoneSubnetChange(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		moved, state := w.Spec, w.reconciled(w.Spec, "")
+		stale := w.rememberReady()
+		moved.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		_, state = w.callUntil((*endpoint.Client).Reconcile, moved, state, endpoint.ActionCreateEndpoint)
+		stale.lagFor(30 * time.Second)
+		result, err := stale.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+		if check(t, err); !result.Endpoint.SubnetID.Equal(w.Spec.SubnetID) {
+			t.Fatal("the read does not show the first endpoint")
+		}
+		time.Sleep(time.Hour)
+		if _, err := w.finalized(w.Spec, result.State); err != nil || w.remains() != "" {
+			t.Errorf("the finalizer leaves %q: %v", w.remains(), err)
+		}
+	})
+}

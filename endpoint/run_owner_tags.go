@@ -1,0 +1,33 @@
+package endpoint
+
+import (
+	"context"
+	"maps"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+)
+
+// tagsForExisting returns the tags to write to a private endpoint that exists. Somebody may have
+// handed it over to another named fleet, and writing the ownership tags would take it back.
+func (r *run) tagsForExisting(ctx context.Context) map[string]string {
+	tags := maps.Clone(r.spec.Tags)
+	if ownertag.FromContext(ctx) != "" {
+		maps.DeleteFunc(tags, func(name, _ string) bool { return ownertag.Reserved(name) })
+	}
+	return tags
+}
+
+// requireOwnerTag returns an error if a named fleet is about to remove an endpoint that it no longer owns.
+func (r *run) requireOwnerTag(ctx context.Context) error {
+	fleet, e := ownertag.FromContext(ctx), r.endpoint
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if fleet == "" || !r.goal.removes || e.snapshot.ProvisioningState == "" || ownertag.Owns(fleet, e.tags) {
+		return nil
+	}
+	return &Error{
+		Op: opDisconnect, Origin: OriginAzure, Resource: e.id.String(), Err: ErrMismatch,
+		Found:  "its " + ownertag.Fleet + " tag changed after the plan was made, so the private endpoint was not deleted",
+		Remedy: "if the fleet should own the endpoint, restore the tag",
+	}
+}

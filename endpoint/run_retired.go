@@ -1,0 +1,60 @@
+package endpoint
+
+import (
+	"maps"
+	"time"
+)
+
+// retirements contains the IDs of registrations whose endpoint was deleted so recently that stale reads
+// of both clouds can still show it as ready. Each ID maps to the time when that risk ends. A client
+// keeps them for all of its calls, and fleets and reconciliations save those of their own runs.
+type retirements map[string]time.Time
+
+// retiredFor allows for reads that lag by ConfirmAfter and are then shared for as long again.
+func (c *Client) retiredFor() time.Duration { return 2 * c.confirmAfter() }
+
+// restoreRetirements gives the client saved retirements, and returns those that have not ended.
+func (c *Client) restoreRetirements(saved retirements) retirements {
+	now, current := time.Now(), retirements{}
+	for id, until := range saved {
+		if until.Sub(now) > c.retiredFor() {
+			until = now.Add(c.retiredFor()) // the clock that saved it was ahead
+		}
+		if until.After(now) {
+			current[id] = until
+			c.seen.retire(id, until)
+		}
+	}
+	return current
+}
+
+// retire records that a registration or its endpoint was, or may have been, deleted.
+func (r *run) retire(registration string) {
+	if registration == "" {
+		return
+	}
+	if r.retired == nil {
+		r.retired = retirements{}
+	}
+	r.retired[registration] = time.Now().Add(r.client.retiredFor())
+	r.client.seen.retire(registration, r.retired[registration])
+}
+
+func (s *sightings) retire(registration string, until time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.retired) >= maxSightings {
+		now := time.Now()
+		maps.DeleteFunc(s.retired, func(_ string, until time.Time) bool { return !until.After(now) })
+	}
+	if s.retired == nil || len(s.retired) >= maxSightings {
+		s.retired = retirements{}
+	}
+	s.retired[registration] = later(s.retired[registration], until)
+}
+
+func (s *sightings) isRetired(registration string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.retired[registration].After(time.Now())
+}

@@ -1,0 +1,75 @@
+package prune
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// services caches the endpoint services that a plan has read.
+type services map[endpoint.NodeGroupID]endpoint.ServiceSnapshot
+
+// orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
+// omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it.
+func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, known services) (bool, error) {
+	if _, ok := found[key(r.id)]; !ok {
+		switch err := found.add(ctx, f.Azure, r.id); {
+		case errors.Is(err, privatelink.ErrNotFound):
+			return lasting(r.EndpointState), nil
+		case inaccessible(err):
+			return false, nil
+		case err != nil:
+			return false, err
+		}
+	}
+	e, group := found[key(r.id)], endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}
+	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
+	// message when the registered endpoint is gone (assumed).
+	tagged := nodeGroupOf(e)
+	moved := tagged.Cluster != "" && (tagged.Cluster != group.Cluster || tagged.ID != "" && tagged.ID != group.ID)
+	if !moved && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
+		return false, nil
+	}
+	if _, ok := known[group]; !ok {
+		service, err := f.Client.Service(ctx, group, nil)
+		if errors.Is(err, endpoint.ErrNotFound) {
+			return false, nil // the registration is deleted with its cluster
+		} else if err != nil {
+			return false, err
+		}
+		known[group] = service.Snapshot()
+	}
+	return !endpoint.Judge(endpoint.Spec{}, known[group], endpoint.EndpointSnapshot{
+		ProvisioningState: e.ProvisioningState, ServiceID: e.Connections[0].ServiceID, ConnectionStatus: e.Connections[0].Status,
+		Connection: endpoint.Connection{ID: r.PrivateEndpointConnectionID},
+	}).Described, nil
+}
+
+// lasting reports whether a registration in this state stays until somebody deletes it.
+func lasting(state tidbcloud.EndpointState) bool {
+	return endpoint.Status(state) != endpoint.StatusDiscovered && endpoint.Status(state) != endpoint.StatusDeleting
+}
+
+// missing returns the endpoints of the specs that are neither orphans nor in Azure. It reads those
+// that the lists omitted, and adds them to found if they exist.
+func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found inventory, orphans []privatelink.PrivateEndpointID) (ids []privatelink.PrivateEndpointID, err error) {
+	reported := map[string]bool{}
+	for _, id := range orphans {
+		reported[key(id)] = true
+	}
+	for _, spec := range specs {
+		id := spec.ID()
+		if _, ok := found[key(id)]; ok || reported[key(id)] {
+			continue
+		}
+		if err := found.add(ctx, f.Azure, id); inaccessible(err) {
+			ids = append(ids, id)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
