@@ -33,7 +33,7 @@ func awaiting() goal { return goal{rules: decideActive, keeps: true} }
 
 func disconnecting() goal { return goal{rules: decideRemoval, removes: true} }
 
-func unregistering() goal { return goal{rules: decideUnregister, registrationOnly: true} }
+func unregistering() goal { return goal{rules: decideOwnRegistration, registrationOnly: true} }
 
 func cleaningUp() goal { return goal{rules: decideLeftover, removes: true, registrationOnly: true} }
 
@@ -44,8 +44,10 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case err != nil, now.repeats(action):
 		return true
 	case action == ActionCreateEndpoint:
-		// TiDB Cloud may have seen an endpoint that Azure's reads do not show yet.
-		return now.endpoint.ProvisioningState == "" && now.endpoint.Connection != Connection{}
+		// TiDB Cloud may have seen an endpoint that Azure's reads do not show yet. An Approved endpoint
+		// may work although one list omits it.
+		e := now.endpoint
+		return e.ProvisioningState == "" && e.Connection != Connection{} || e.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionAccept:
 		// An Approved connection is a registered one. A list may lack it once.
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
@@ -59,7 +61,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.
-		return g.keeps || now.ServiceGone || now.unidentified() || !now.verdict(Spec{}).targets
+		return g.keeps || now.ReadOnly || now.ServiceGone || now.unidentified() || !now.verdict(Spec{}).targets
 	case action == ActionNone && g.keeps:
 		return now.retired
 	case action == ActionNone && g.removes:

@@ -66,6 +66,9 @@ type UnregisterOptions struct {
 // If TiDB Cloud does not list a registration, there is nothing to do. Because the list may be stale,
 // Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
 // registered, or if its connection in Azure is Pending or Approved.
+//
+// If the name now belongs to an endpoint in another subnet that uses the registration, the error
+// matches [ErrMismatch]. To act on that endpoint, call [Endpoint.Refresh] first.
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)
@@ -80,8 +83,8 @@ type DeleteOptions struct {
 
 // Delete deletes the private endpoint from Azure and the endpoint from TiDB Cloud, in the
 // order of [Client.Disconnect], and waits until both are gone. It skips a side that is gone, so it may be called
-// again. A private endpoint that does not lead to the service is left alone and gives
-// an error that matches [ErrMismatch].
+// again. A private endpoint that connects to another service, or is in another subnet
+// than when it was obtained or last refreshed, is left alone and gives an error that matches [ErrMismatch].
 //
 // Deprecated: use [Client.Disconnect].
 func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
@@ -93,7 +96,7 @@ func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
 
 // toward refreshes the endpoint and runs until the goal is reached.
 func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
-	run, err := e.run(ctx, Spec{EndpointID: e.id}, goal)
+	run, err := e.run(ctx, e.beginCall(), goal)
 	if err != nil {
 		return nil, err
 	}

@@ -51,16 +51,11 @@ func (m *member) withFormerRegistrations(err error) error {
 	return err
 }
 
-// decideRemoval returns the next action of a member that is being removed. If the member has never had
-// an endpoint, it does not delete the registration of one that it has rejected.
-func (m *member) decideRemoval(spec Spec, now situation) (Action, error) {
-	if e := now.endpoint; m.Foreign != "" && e.Connection.ID == m.Foreign && e.onlyRegistered() {
-		return ActionNone, advise(&Error{
-			Op: opDisconnect, Origin: OriginTiDBCloud, Resource: e.ID.String(), Err: ErrMismatch,
-			Found: "registration " + m.Foreign + " was not deleted, because its private endpoint did not match the spec",
-		}, "if nobody needs the registration, delete it in TiDB Cloud[ with {Endpoint.Unregister}]")
-	}
-	return decideRemoval(spec, now)
+// rejectedRemoval reports whether the member has never had an endpoint, and its removal has found
+// somebody else's. Only LookNow retries such a removal. Otherwise it could delete a registration or a
+// successor of that endpoint long afterward.
+func (m *member) rejectedRemoval() bool {
+	return m.Resting && m.Removing && m.Owned.Group == "" && errors.Is(m.err, ErrMismatch) && len(m.snapshot().fromSpec(m.spec)) > 0
 }
 
 // moved reports whether the member owned an endpoint at another node group than the service's.
@@ -74,11 +69,6 @@ func (m *member) updateClaim() {
 		return
 	}
 	now := m.situation()
-	if m.Owned.Group != "" {
-		m.Foreign = ""
-	} else if errors.Is(m.err, ErrMismatch) && len(now.verdict(m.spec).differences()) > 0 {
-		m.Foreign = now.endpoint.Connection.ID
-	}
 	if m.Removing {
 		m.Address, m.Touched = cmp.Or(now.endpoint.PrivateIPAddress, m.Address), m.Touched || m.Deleted != tried{}
 		m.Halfway = m.Halfway || m.Touched && m.Action == ActionUnregister && now.endpoint.onlyRegistered()

@@ -47,7 +47,7 @@ func (f *fleet) remove(m *member) {
 	} else if t != nil && t.Spec.NodeGroup != spec.NodeGroup {
 		spec = t.Spec // that removal is still pending, and the later spec has created nothing
 	}
-	removal := f.start(spec, standing{Removing: true, Owned: m.Owned, Foreign: m.Foreign}, m)
+	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
 	removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement or cleanup
 	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
 }

@@ -109,10 +109,11 @@ func (s *removalState) keepRegistration(id, endpoint string) {
 
 // withWarning adds the warnings to the error that ends a removal.
 func (s removalState) withWarning(err error) error {
-	if s.Warning == "" {
+	others := strings.Trim(strings.Replace(s.Warning+"; ", problem(err)+"; ", "", 1), "; ") // an earlier attempt may have warned of the same
+	if others == "" {
 		return err
 	}
-	return withNote(err, "in addition, "+s.Warning)
+	return withNote(err, "in addition, "+others)
 }
 
 // removed reports whether nothing is left to delete.

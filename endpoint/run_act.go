@@ -18,12 +18,14 @@ import (
 // the run retries for a limited time.
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
-	registration := r.endpoint.Snapshot().Connection.ID
+	before := r.endpoint.Snapshot()
 	err := action.info().send(r, ctx)
 	_, limited := limitedUntil(err)
 	if (action == ActionDeleteEndpoint || action == ActionUnregister) && !limited && !rejected(err) {
 		r.Deleted.set(action, true)
-		r.retire(registration)
+		r.retire(before.Connection.ID)
+		// Only a registered endpoint can be ready, so the interface need not be saved.
+		r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
 	}
 	if err == nil {
 		r.Refused = doubt{}
@@ -327,7 +329,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 		r.pair(pair(now))
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
-	mayBeRecreated := now.Connection.Message != "" || r.situation().retired
+	mayBeRecreated := now.Connection.Status == StatusActive && now.Connection.Message != "" || r.situation().retired
 	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")

@@ -18,6 +18,9 @@ func (r *run) change(ctx context.Context) (attempted bool, err error) {
 		if err := r.heed(ctx, r.authorize); err != nil {
 			return true, r.refused(ctx, action, err)
 		}
+		if r.ReadOnly {
+			return false, r.choose()
+		}
 	}
 	if r.rechecks() {
 		if err := r.heed(ctx, func(ctx context.Context) error { return r.tolerate(ctx, r.recheck(ctx)) }); err != nil {
@@ -54,7 +57,9 @@ func (r *run) needsAuthorization() bool {
 	if !r.Started || r.ServiceGone || r.Action != ActionDeleteEndpoint && r.Action != ActionCreateEndpoint {
 		return false
 	}
-	return r.Unchecked || !r.endpoint.Snapshot().Connection.Status.Acceptable()
+	e := r.endpoint.Snapshot()
+	unlisted := r.goal.removes && e.alive() && !r.ReadOnly // a stale list may omit its registration
+	return r.Unchecked || unlisted || !e.Connection.Status.Acceptable()
 }
 
 // authorize returns an error unless TiDB Cloud confirms that the API key may change registrations. A
@@ -63,6 +68,9 @@ func (r *run) needsAuthorization() bool {
 func (r *run) authorize(ctx context.Context) error {
 	e := r.endpoint.Snapshot()
 	refusal, err := r.validate(ctx, cmp.Or(e.PrivateIPAddress, e.Connection.PrivateIPAddress, r.spec.PrivateIPAddress, anyAddress(nil)))
+	if r.ReadOnly = errors.Is(refusal, ErrPermission) && r.goal.removes && e.Connection.Status.Acceptable(); r.ReadOnly {
+		return nil
+	}
 	if errors.Is(refusal, ErrPermission) || r.Unchecked && exhausted(refusal) {
 		err = refusal // any other rejection comes after the role check
 	}

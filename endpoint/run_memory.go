@@ -30,6 +30,9 @@ type memory struct {
 	ServiceGone bool `json:",omitempty"`
 	// Unchecked means that the preflight could not check the API key's role.
 	Unchecked bool `json:",omitempty"`
+	// ReadOnly means that the API key may not change registrations, so an endpoint is deleted only once
+	// reads have confirmed that it has none.
+	ReadOnly bool `json:",omitempty"`
 	// Missed means that the last list omitted a registration that is being deleted.
 	Missed bool `json:",omitempty"`
 }

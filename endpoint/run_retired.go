@@ -40,7 +40,18 @@ func (r *run) retire(registration string) {
 	r.client.seen.retire(registration, r.retired[registration])
 }
 
-func (s *sightings) retire(registration string, until time.Time) {
+// isRetired reports whether a read shows a registration or a private endpoint that was just deleted.
+// An endpoint that the run has created can have the same interface name as its predecessor.
+func (r *run) isRetired(e EndpointSnapshot) bool {
+	seen := &r.client.seen
+	return seen.isRetired(e.Connection.ID) || seen.isRetired(e.NetworkInterfaceID) && (!r.Begun.create || uniqueInterface(e.NetworkInterfaceID))
+}
+
+// retire records the ID of a registration or a network interface.
+func (s *sightings) retire(id string, until time.Time) {
+	if id == "" {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.retired) >= maxSightings {
@@ -50,11 +61,11 @@ func (s *sightings) retire(registration string, until time.Time) {
 	if s.retired == nil || len(s.retired) >= maxSightings {
 		s.retired = retirements{}
 	}
-	s.retired[registration] = later(s.retired[registration], until)
+	s.retired[id] = later(s.retired[id], until)
 }
 
-func (s *sightings) isRetired(registration string) bool {
+func (s *sightings) isRetired(id string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.retired[registration].After(time.Now())
+	return s.retired[id].After(time.Now())
 }

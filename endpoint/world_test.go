@@ -163,7 +163,7 @@ func (w *world) done(from int) (actions []endpoint.Action) {
 		"POST tidbcloud": endpoint.ActionAccept, "DELETE tidbcloud": endpoint.ActionUnregister,
 	}
 	for _, e := range w.sim.Journal()[from:] {
-		if action, ok := verbs[e.Method+" "+e.Cloud]; ok && e.Status < 400 {
+		if action, ok := verbs[e.Method+" "+e.Cloud]; ok && e.Status < 400 && !strings.Contains(e.Query, "validateOnly=true") {
 			actions = append(actions, action)
 		}
 	}

@@ -52,7 +52,9 @@ type Clouds struct {
 	ClientOptions azcore.ClientOptions
 
 	// EndpointOptions are what Client was made with: Options.EndpointOptions with
-	// ConfirmAfter set.
+	// ConfirmAfter set. They have no transport. Before you pass them to
+	// [endpoint.NewClientWithCredentials], copy ClientOptions into them, or the new
+	// client sends its requests to the real clouds.
 	EndpointOptions endpoint.ClientOptions
 }
 

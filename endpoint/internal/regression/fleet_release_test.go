@@ -140,3 +140,25 @@ func TestCleanupAfterARemovalReportsItsRegistration(t *testing.T) {
 		}
 	})
 }
+
+// The fleet replaces a broken endpoint and has sent the first deletion. Release ignores a member whose
+// deletion is under way, so the fleet finishes the replacement.
+func TestReleaseKeepsAMemberThatIsBeingReplaced(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec, client := w.failAcceptance(), w.process()
+		fleet := fleetOf(t, spec)
+		for next := stepOnce(t, client, fleet); w.deletions() == 0; next = stepOnce(t, client, fleet) {
+			if next.IsZero() {
+				t.Fatal("the fleet replaces nothing")
+			}
+			time.Sleep(time.Until(next))
+		}
+		if fleet.Release(spec.ID()) != 0 {
+			time.Sleep(10 * time.Minute)
+			now := w.Simulator.Snapshot()
+			t.Errorf("the member was released, which left %d private endpoints and %d registrations", len(now.PrivateEndpoints), len(now.Connections))
+		}
+	})
+}

@@ -1,11 +1,14 @@
 package regression
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -95,4 +98,57 @@ func TestRoleCheckFailsClosed(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Azure carries out a deletion, but the response is lost. The next read is stale, and the repeated
+// deletion is throttled until the deadline. The error must not claim that nothing was deleted.
+func TestErrorAfterALostDeletionAndAStaleRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
+		seen := w.connect(w.Spec)
+		time.Sleep(time.Hour)
+		sent := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method != http.MethodDelete || !strings.EqualFold(r.URL.Path, w.Spec.EndpointID.String()) {
+				return w.Simulator.Do(r)
+			}
+			if sent {
+				return tooMany(r, "120")
+			}
+			sent = true
+			response, err := w.Simulator.Do(r)
+			check(t, err)
+			check(t, response.Body.Close())
+			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"no response"}}`)
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		err := client.Disconnect(ctx, w.Spec, nil)
+		if err == nil || len(w.Simulator.Snapshot().PrivateEndpoints) != 0 || w.stateOf(seen.Connection.ID) != "ACTIVE" {
+			t.Fatal("the deletion did not stop halfway:", err)
+		}
+		if !strings.Contains(err.Error(), seen.Connection.ID) || strings.Contains(err.Error(), "nothing was deleted") {
+			t.Errorf("only the registration remains, but the error is: %v", err)
+		}
+	})
+}
+
+// An endpoint was accepted a moment ago, and TiDB Cloud's list does not show that yet. A Disconnect
+// with a read-only API key must delete nothing, because it cannot delete the registration.
+func TestReadOnlyKeyDeletesNothingWhileTheListLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true}})
+		reader := w.client(w.Simulator.AddAPIKey(simulator.RoleProjectViewer, w.Simulator.Account().ProjectID), w.Simulator.Do)
+		w.createInAzure(w.Spec, w.ServiceID)
+		check(t, w.handle(w.Client).Accept(t.Context(), nil))
+		err := reader.Disconnect(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.ErrPermission) {
+			t.Fatal("Disconnect returns", err)
+		}
+		if w.deletions() > 0 {
+			t.Errorf("a read-only key deleted the private endpoint of a registration: %v", err)
+		}
+	})
 }

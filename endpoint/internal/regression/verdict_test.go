@@ -3,6 +3,8 @@ package regression
 import (
 	"context"
 	"net"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,4 +83,44 @@ func (w testbed) service() endpoint.ServiceSnapshot {
 	service, err := w.Client.Service(w.t.Context(), w.Spec.NodeGroup, nil)
 	check(w.t, err)
 	return service.Snapshot()
+}
+
+// A failed update leaves a working endpoint in the provisioning state Failed. A repair might interrupt
+// it, so neither CreateEndpoint nor a Connect with one incorrect list may send one.
+func TestWorkingEndpointIsNotRepaired(t *testing.T) {
+	t.Parallel()
+	for _, call := range []string{"CreateEndpoint", "Connect"} {
+		bubble(t, call, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
+			tagged := w.Spec
+			tagged.Tags, tagged.UpdateTags = map[string]string{"team": "orders"}, true
+			if _, err := w.process().Connect(t.Context(), tagged, nil); w.Simulator.Snapshot().PrivateEndpoints[0].ProvisioningState != "Failed" {
+				t.Fatal("the update did not fail:", err)
+			}
+			repairs, miss := 0, call == "Connect"
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPut {
+					repairs++
+				}
+				if miss && r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+					miss = false
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+				}
+				return w.Simulator.Do(r)
+			})
+			service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+			check(t, err)
+			if call == "Connect" {
+				_, err = client.Connect(t.Context(), w.Spec, nil)
+			} else {
+				_, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+			}
+			check(t, err)
+			if repairs > 0 {
+				t.Errorf("%s wrote to a working endpoint %d times", call, repairs)
+			}
+		})
+	}
 }

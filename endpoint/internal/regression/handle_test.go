@@ -1,0 +1,149 @@
+package regression
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// handle returns the testbed's endpoint for the step-by-step methods.
+func (w testbed) handle(client *endpoint.Client) *endpoint.Endpoint {
+	w.t.Helper()
+	service, err := client.Service(w.t.Context(), w.Spec.NodeGroup, nil)
+	check(w.t, err)
+	ep, err := service.Endpoint(w.t.Context(), w.Spec.EndpointID.String(), nil)
+	check(w.t, err)
+	return ep
+}
+
+// An acceptance is undone at once, while TiDB Cloud's reads lag by 30 seconds. Unregister must not
+// report success while the registration remains.
+func TestUnregisterAfterAcceptWhileReadsLag(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true}})
+		w.createInAzure(w.Spec, w.ServiceID)
+		ep := w.handle(w.Client)
+		check(t, ep.Accept(t.Context(), nil))
+		registration := ep.Snapshot().Connection.ID
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.stateOf(registration) == "ACTIVE" {
+			t.Error("Unregister succeeded, and the registration is ACTIVE")
+		}
+	})
+}
+
+// Disconnect deletes the private endpoint and fails to delete the registration. The name and the IP
+// address are then used for another cluster. The first cluster's endpoint must not be reported as ready.
+func TestWaitUntilActiveRejectsAnEndpointOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		w.refuseUnregistrations()
+		if w.Client.Disconnect(t.Context(), w.Spec, nil) == nil {
+			t.Fatal("the registration was deleted")
+		}
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		second, _ := w.another(simulator.Cluster{})
+		w.connect(second)
+		switch err := ep.WaitUntilActive(t.Context(), nil); {
+		case err == nil:
+			t.Errorf("the deleted endpoint is reported as ready, and %s leads to another cluster", ep.Snapshot().Connection.Host)
+		case !errors.Is(err, endpoint.ErrMismatch):
+			t.Fatal(err)
+		}
+	})
+}
+
+// Unregister is interrupted while TiDB Cloud deletes the registration. The endpoint is later replaced,
+// and then deleted in Azure alone. Unregister must not report success while a registration remains.
+func TestRepeatedUnregisterListsTheRegistrations(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		if err := ep.Unregister(ctx, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatal("Unregister was not interrupted:", err)
+		}
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		left := w.connect(spec).Connection.ID
+		w.deleteInAzure(spec.EndpointID)
+		time.Sleep(time.Hour)
+		check(t, ep.Unregister(t.Context(), nil))
+		if w.stateOf(left) == "ACTIVE" {
+			t.Error("Unregister succeeded, and the registration is ACTIVE")
+		}
+	})
+}
+
+// The client disconnects an endpoint and creates it again while a replica of Azure still shows the old
+// one. CreateEndpoint must not return the endpoint that the client has deleted.
+func TestCreateEndpointJustAfterADisconnect(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		replica := w.rememberReady()
+		for url := range replica.bodies {
+			if !strings.Contains(url, "management.azure.com") {
+				delete(replica.bodies, url)
+			}
+		}
+		client := replica.process()
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		start := time.Now()
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		replica.until = start.Add(110 * time.Second)
+		if !time.Now().Before(replica.until) {
+			t.Fatal("Disconnect took longer than the replica lags:", time.Since(start))
+		}
+		_, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+		check(t, err)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Error("CreateEndpoint succeeded, and there is no private endpoint")
+		}
+	})
+}
+
+// An endpoint is disconnected, and an hour later another team uses its name in another subnet. The
+// Endpoint that Connect returned for the first team must not remove the second team's connection.
+func TestOldHandleSparesANeighborsEndpoint(t *testing.T) {
+	t.Parallel()
+	for _, call := range []string{"Unregister", "Delete"} {
+		bubble(t, call, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+			check(t, err)
+			check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+			time.Sleep(time.Hour)
+			theirs := w.Spec
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+			seen := w.connect(theirs)
+			if call == "Delete" {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // still supported
+			} else {
+				err = ep.Unregister(t.Context(), nil)
+			}
+			if !errors.Is(err, endpoint.ErrMismatch) {
+				check(t, err)
+			}
+			if !w.works(seen) {
+				t.Errorf("%s removed the working connection of another subnet", call)
+			}
+		})
+	}
+}
