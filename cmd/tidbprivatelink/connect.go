@@ -48,7 +48,7 @@ apply your tags instead, pass --update-tags.`,
 			if dryRun {
 				return s.planConnect(ctx, spec)
 			}
-			ep, err := s.client.Connect(ctx, spec, nil)
+			ep, err := s.connectInFleet(ctx, spec)
 			if err != nil {
 				return nil, err
 			}

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // disconnectView is the end of an endpoint as programs get it.
@@ -65,7 +68,11 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 		listed:  n.endpointNames,
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
-			found, err := n.findDeletion(ctx, s, w, args[0])
+			find := n.findDeletionTwice
+			if dryRun {
+				find = n.findDeletion
+			}
+			found, err := find(ctx, s, w, args[0])
 			if err != nil {
 				return nil, err
 			}
@@ -82,7 +89,7 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, text string, dryRun, yes bool) (*document, error) {
 	spec := found.spec
 	if spec.EndpointID.Name == "" {
-		d := disconnectDocument(disconnectView{Disconnected: true}, text)
+		d := disconnectDocument(disconnectView{Disconnected: !found.inDoubt}, text)
 		if d.names = nil; dryRun {
 			d.data, d.cells = viewPlan(endpoint.Plan{Service: endpoint.ServiceSnapshot{NodeGroup: spec.NodeGroup}}), nil
 		}
@@ -100,12 +107,35 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		if err := a.confirm(ctx, s, plan, target); err != nil {
 			return nil, err
 		}
+		if spec, err = s.pinned(ctx, spec, plan.Endpoint); err != nil {
+			return nil, err
+		}
 	}
 	if err := s.client.Disconnect(ctx, spec, nil); err != nil {
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
+}
+
+// pinned narrows spec to the endpoint that a prompt showed, because the name can be reused while the
+// prompt is open. Azure gives each network interface a unique name.
+func (s *session) pinned(ctx context.Context, spec endpoint.Spec, shown endpoint.EndpointSnapshot) (endpoint.Spec, error) {
+	if shown.ProvisioningState != "" {
+		spec.SubnetID, spec.CustomNetworkInterfaceName = cmp.Or(spec.SubnetID, shown.SubnetID), lastSegment(shown.NetworkInterfaceID)
+		return spec, nil
+	}
+	_, err := s.azure.GetPrivateEndpoint(ctx, spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	switch {
+	case errors.Is(err, endpoint.ErrNotFound):
+		return spec, nil
+	case err != nil:
+		return spec, err
+	}
+	return spec, &endpoint.Error{
+		Op: "delete endpoint", Resource: spec.EndpointID.String(), Err: endpoint.ErrMismatch,
+		Found: "the private endpoint appeared in Azure while the prompt was open, so nothing was deleted", Remedy: "run the command again to review the endpoint",
+	}
 }
 
 func disconnectDocument(view disconnectView, subject string) *document {

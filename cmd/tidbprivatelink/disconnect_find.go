@@ -9,16 +9,31 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // deletion is what the ENDPOINT argument of disconnect refers to.
 type deletion struct {
-	// spec has no endpoint ID if the argument is a name that matches nothing in any resource group.
+	// spec has no endpoint ID if the argument is a name that matches nothing in the selected scope.
 	spec endpoint.Spec
-	// inDoubt means that the selected resource group has no endpoint with this name, but another does.
+	// inDoubt means that the selected resource group or subscription has no endpoint with this name, but another does.
 	inDoubt  bool
 	warnings []string
+}
+
+// findDeletionTwice repeats a search by name that finds nothing, because both clouds can omit a new
+// endpoint from their lists. For an endpoint whose ID is known, Disconnect rules out stale reads.
+func (n names) findDeletionTwice(ctx context.Context, s *session, w wish, text string) (deletion, error) {
+	d, err := n.findDeletion(ctx, s, w, text)
+	if err != nil || d.spec.EndpointID.Name != "" {
+		return d, err
+	}
+	s.progress.say("confirm", "no endpoint found; searching again in 2 minutes to rule out stale reads")
+	if err := pipeline.Sleep(ctx, s.real(confirmAfter)); err != nil {
+		return d, fmt.Errorf("confirm that there is no endpoint named %q: %w", text, err)
+	}
+	return n.findDeletion(ctx, s, w, text)
 }
 
 // findDeletion resolves the argument of disconnect. A name that matches nothing is not an error,
@@ -39,38 +54,66 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	if _, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true}); !errors.Is(err, endpoint.ErrNotFound) {
 		return d, nil
 	}
+	source := "the cluster"
 	found, _, err := s.endpointsNamed(ctx, d.spec, id)
 	if errors.Is(err, endpoint.ErrNotFound) || errors.Is(err, endpoint.ErrPermission) {
-		return d, nil // the cluster may have been deleted, which Disconnect handles
+		source = "Azure" // the cluster may have been deleted, which Disconnect handles
+		found, d.warnings, err = s.leftoversNamed(ctx, id)
 	}
 	if err != nil || len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
 		return d, err
 	}
-	elsewhere := inAnotherGroup(id, found)
-	if nameAlone(text) && n.resourceGroup == "" { // the group is only a default, so the user may mean the other endpoint
+	err = n.reportElsewhere(&d, id, nameAlone(text), notInScope("resource group "+id.ResourceGroupName, id.Name, source, found))
+	return d, err
+}
+
+// reportElsewhere adds a warning to d that the name of id exists only outside the selected scope. It
+// returns an error instead if the resource group is only a default, because the user may then mean the
+// other endpoint.
+func (n names) reportElsewhere(d *deletion, id privatelink.PrivateEndpointID, byName bool, elsewhere *endpoint.Error) error {
+	if byName && n.resourceGroup == "" && id.ResourceGroupName != "" {
 		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm that you meant this resource group"
-		return d, elsewhere
+		return elsewhere
 	}
-	d.inDoubt, d.warnings = nameAlone(text), []string{elsewhere.Found + "; " + elsewhere.Remedy}
-	return d, nil
+	d.inDoubt, d.warnings = byName, append(d.warnings, elsewhere.Found+"; "+elsewhere.Remedy)
+	return nil
 }
 
-// inAnotherGroup returns the error for a missing endpoint whose name the cluster has in other
-// resource groups.
-func inAnotherGroup(id privatelink.PrivateEndpointID, others []string) *endpoint.Error {
-	return &endpoint.Error{
-		Op: "find endpoint", Found: fmt.Sprintf("resource group %s has no endpoint named %s, but the cluster has %s", id.ResourceGroupName, id.Name, strings.Join(others, " and ")),
-		Remedy: "pass the resource ID if you meant the other endpoint", Err: endpoint.ErrNotFound,
+// leftoversNamed searches the subscription of id for disconnected endpoints with its name, which is what
+// a deleted cluster leaves. Other endpoints with the name are only reported, because Azure may not have
+// disconnected them yet.
+func (s *session) leftoversNamed(ctx context.Context, id privatelink.PrivateEndpointID) (found, warnings []string, err error) {
+	matches, err := s.privateEndpointsNamed(ctx, id)
+	if err != nil { // a narrow role can delete an endpoint without listing the subscription
+		return nil, []string{fmt.Sprintf("the private endpoints of subscription %s could not be listed, so only resource group %s was searched; if the endpoint is in another group, pass its resource ID", id.SubscriptionID, id.ResourceGroupName)}, ctx.Err()
 	}
+	for _, azure := range matches {
+		switch {
+		case azure.ID.Equal(id):
+			return nil, nil, nil
+		case slices.ContainsFunc(azure.Connections, disconnected):
+			found = append(found, azure.ID.String())
+		default:
+			warnings = append(warnings, fmt.Sprintf("Azure has %s in another resource group; pass its resource ID if you meant that endpoint", azure.ID))
+		}
+	}
+	return found, warnings, nil
 }
 
-// searchDeletion finds an endpoint whose resource group is not known. id has the name, and possibly
-// the subscription.
+func disconnected(c privatelink.Connection) bool {
+	return c.Status == privatelink.ConnectionStatusDisconnected
+}
+
+// searchDeletion finds an endpoint whose subscription or resource group is not known. id has the
+// name, and possibly one of the two.
 func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privatelink.PrivateEndpointID) (d deletion, err error) {
 	if d.spec.NodeGroup, err = n.group(s.defaults); err != nil {
 		return d, err
 	}
 	found, inAzure, err := s.endpointsNamed(ctx, d.spec, id)
+	// A default subscription only tells where to search Azure, because a cluster can serve several.
+	selected := names{subscription: n.subscription, resourceGroup: id.ResourceGroupName}
+	found, outside := selected.partition(found)
 	switch {
 	case errors.Is(err, endpoint.ErrNotFound):
 		return n.searchWithoutCluster(ctx, s, w, id, d.spec.NodeGroup)
@@ -79,6 +122,11 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		err = ambiguous(id.Name, found)
 	case len(found) == 1:
 		d.spec, err = n.spec(s.defaults, w, found[0])
+	case len(outside) > 0:
+		if !inAzure {
+			d.warnings = []string{"Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group"}
+		}
+		err = n.reportElsewhere(&d, id, true, notInScope(selected.scope(), id.Name, "the cluster", outside))
 	case !inAzure:
 		d.warnings = []string{fmt.Sprintf("the cluster has no endpoint named %s in TiDB Cloud, but Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group", id.Name)}
 	default:
@@ -127,7 +175,6 @@ func (n names) checkOtherClusters(ctx context.Context, s *session, id privatelin
 	if err != nil {
 		return nil, err
 	}
-	disconnected := func(c privatelink.Connection) bool { return c.Status == privatelink.ConnectionStatusDisconnected }
 	for _, azure := range matches {
 		other := &endpoint.Error{
 			Op: "find endpoint", Found: fmt.Sprintf("the selected cluster has no endpoint named %s, but Azure has %s, which targets another service", id.Name, azure.ID),

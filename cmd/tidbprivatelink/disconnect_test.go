@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -209,6 +210,161 @@ func TestDisconnectByNameAfterTheClusterWasDeleted(t *testing.T) {
 			if view, messages, err := disconnect(deleted, "orders"); err != nil || view.Deleted != want {
 				t.Errorf("with the deleted cluster: %+v, %s, want deleted: %t", view, messages, want)
 			}
+		}
+	})
+}
+
+// disconnect does what "disconnect NAME --yes" does, and returns its warnings.
+func (f *fixture) disconnect(n names, name string) (warnings []string, err error) {
+	found, err := n.findDeletionTwice(f.t.Context(), f.s, wish{}, name)
+	if err == nil {
+		_, err = (&app{}).carryOutDeletion(f.t.Context(), f.s, found, name, false, true)
+	}
+	return found.warnings, err
+}
+
+// refusal fails the test unless err is nil or a refusal of the arguments.
+func (f *fixture) refusal(err error) {
+	f.t.Helper()
+	if !errors.Is(err, endpoint.ErrNotFound) && !errors.Is(err, endpoint.ErrMismatch) && exitOf(err) != exitUsage {
+		f.check(err)
+	}
+}
+
+// The user selects a resource group or a subscription, but not both. The only endpoint with the name
+// is somewhere else, so it must not be deleted.
+func TestDisconnectByNameStaysInTheSelectedScope(t *testing.T) {
+	t.Parallel()
+	for _, flag := range []string{"resource-group", "subscription"} {
+		t.Run(flag, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				theirs := f.connect(names{}, "orders")
+				f.sim.AddResourceGroup("mine", "eastus2")
+				f.s.defaults = defaults{cluster: f.s.defaults.cluster}
+				n := names{resourceGroup: "mine"}
+				if flag == "subscription" {
+					n = names{subscription: f.sim.AddSubscription("Owner")}
+				}
+				if _, err := n.find(t.Context(), f.s, wish{}, "orders"); !errors.Is(err, endpoint.ErrNotFound) {
+					t.Errorf("other commands got %v, want ErrNotFound", err)
+				}
+				warnings, err := f.disconnect(n, "orders")
+				if f.check(err); len(f.inAzure("orders")) == 0 || !strings.Contains(fmt.Sprint(warnings), theirs) {
+					t.Errorf("got warnings %q, want %s to be kept and reported", warnings, theirs)
+				}
+			})
+		})
+	}
+}
+
+// A connect is interrupted just after it has created the endpoint, and the user disconnects it by name
+// while reads lag by a minute. The endpoint must be deleted.
+func TestDisconnectByNameRulesOutStaleReads(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		spec, err := names{}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		_, err = f.s.client.Reconcile(t.Context(), spec, nil)
+		f.check(err)
+		time.Sleep(20 * time.Second)
+		f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""
+		_, err = f.disconnect(names{}, "orders")
+		f.check(err)
+		if time.Sleep(time.Hour); len(f.inAzure("orders")) > 0 {
+			t.Error("the command succeeded, but the private endpoint remains")
+		}
+	})
+}
+
+// The endpoint of a deleted cluster is not in the default resource group. As with a cluster that
+// exists, the command must point to the endpoint instead of reporting that nothing is left.
+func TestDisconnectInTheWrongResourceGroupAfterTheClusterWasDeleted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		cluster := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.connect(names{cluster: cluster, resourceGroup: "apps"}, "orders")
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+cluster, nil)
+		f.check(err)
+		key := f.sim.Account().APIKey
+		resp, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}).RoundTrip(req)
+		f.check(err)
+		f.check(resp.Body.Close())
+		time.Sleep(time.Hour)
+		warnings, err := f.disconnect(names{cluster: cluster}, "orders")
+		if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
+			t.Error("the command succeeded without a warning, and the private endpoint remains")
+		}
+	})
+}
+
+// slowAnswer lets something happen before a prompt is answered.
+type slowAnswer struct {
+	io.Reader
+	meanwhile func()
+}
+
+func (s *slowAnswer) Read(p []byte) (int, error) {
+	if s.meanwhile != nil {
+		s.meanwhile()
+		s.meanwhile = nil
+	}
+	return s.Reader.Read(p)
+}
+
+// While the prompt is open, the endpoint is deleted, and minutes later its name is used in another
+// subnet. The answer applies only to the endpoint that the prompt showed.
+func TestDisconnectDeletesOnlyTheEndpointThatWasConfirmed(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		other := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "other", AddressPrefix: "10.9.0.0/16"})
+		found, err := names{}.findDeletion(t.Context(), f.s, wish{}, "orders")
+		f.check(err)
+		var meanwhile error
+		m, _, _ := machineFor(nil, "")
+		m.in = &slowAnswer{strings.NewReader("y\n"), func() {
+			meanwhile = f.s.client.Disconnect(t.Context(), found.spec, nil)
+			time.Sleep(5 * time.Minute)
+			_, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: other})
+			meanwhile = errors.Join(meanwhile, err)
+			time.Sleep(5 * time.Minute)
+		}}
+		_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, "orders", false, false)
+		f.check(meanwhile)
+		if f.refusal(err); len(f.inAzure("orders")) == 0 {
+			t.Error("the command deleted an endpoint in a subnet that the prompt did not show")
+		}
+	})
+}
+
+func TestDisconnectKeepsAnEndpointCreatedDuringThePrompt(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		found, err := names{}.findDeletion(t.Context(), f.s, wish{}, "orders")
+		f.check(err)
+		var meanwhile error
+		m, _, _ := machineFor(nil, "")
+		m.in = &slowAnswer{strings.NewReader("y\n"), func() {
+			_, meanwhile = f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: f.s.defaults.subnet})
+			time.Sleep(5 * time.Minute)
+		}}
+		_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, "orders", false, false)
+		if f.check(meanwhile); !errors.Is(err, endpoint.ErrMismatch) || len(f.inAzure("orders")) == 0 {
+			t.Errorf("got %v, want the endpoint to be kept", err)
+		}
+	})
+}
+
+// Azure derives the name of the network interface from the endpoint's, so it can exceed the limit for a custom name.
+func TestDisconnectConfirmsAnEndpointWithALongName(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		long := strings.Repeat("a", 50)
+		f.connect(names{}, long)
+		found, err := names{}.findDeletion(t.Context(), f.s, wish{}, long)
+		f.check(err)
+		m, _, _ := machineFor(nil, "y\n")
+		_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, long, false, false)
+		if f.check(err); len(f.inAzure(long)) > 0 {
+			t.Error("the private endpoint remains")
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -41,7 +42,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
-		id, err = s.listedAs(ctx, group, text, unnamed.missing)
+		id, err = n.listedAs(ctx, s, group, text, unnamed.missing)
 	}
 	if err != nil {
 		return spec, err
@@ -87,15 +88,15 @@ func (n names) existing(ctx context.Context, s *session, text string) (*endpoint
 	ep, err := service.Endpoint(ctx, spec.EndpointID.String(), nil)
 	if errors.Is(err, endpoint.ErrNotFound) {
 		if others, _, _ := s.endpointsNamed(ctx, spec, spec.EndpointID); len(others) > 0 && !strings.EqualFold(others[0], spec.EndpointID.String()) {
-			err = inAnotherGroup(spec.EndpointID, others)
+			err = notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
 		}
 	}
 	return ep, service.Snapshot(), err
 }
 
-// listedAs returns the ID of the endpoint that TiDB Cloud lists under a name. If there is none, the
-// error is an *unnamedError that suggests the missing flags.
-func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text, missing string) (id privatelink.PrivateEndpointID, err error) {
+// listedAs returns the ID of the endpoint that TiDB Cloud lists under a name, within the selected
+// subscription and resource group. If there is none, the error suggests what to pass.
+func (n names) listedAs(ctx context.Context, s *session, group endpoint.NodeGroupID, text, missing string) (id privatelink.PrivateEndpointID, err error) {
 	service, err := s.client.Service(ctx, group, nil)
 	if err != nil {
 		return id, err
@@ -110,13 +111,53 @@ func (s *session) listedAs(ctx context.Context, group endpoint.NodeGroupID, text
 			found = append(found, c.EndpointID)
 		}
 	}
+	found, outside := n.partition(found)
 	switch len(found) {
 	case 0:
+		if len(outside) > 0 {
+			return id, notInScope(n.scope(), failure.Pasted(text), "the cluster", outside)
+		}
 		return id, &unnamedError{misused("the cluster has no endpoint named %q in TiDB Cloud; to search Azure, pass the endpoint's full resource ID, or add %s", text, missing), missing}
 	case 1:
 		return privatelink.ParsePrivateEndpointID(found[0])
 	}
 	return id, ambiguous(text, found)
+}
+
+// selects reports whether a resource ID is in the subscription and resource group of n, as far as they are set.
+func (n names) selects(text string) bool {
+	id, _ := privatelink.ParsePrivateEndpointID(text) // a malformed ID is in no subscription or group
+	return strings.EqualFold(cmp.Or(n.subscription, id.SubscriptionID), id.SubscriptionID) &&
+		strings.EqualFold(cmp.Or(n.resourceGroup, id.ResourceGroupName), id.ResourceGroupName)
+}
+
+// partition separates the resource IDs that n selects from the others.
+func (n names) partition(ids []string) (inside, outside []string) {
+	for _, id := range ids {
+		if n.selects(id) {
+			inside = append(inside, id)
+		} else {
+			outside = append(outside, id)
+		}
+	}
+	return inside, outside
+}
+
+// scope describes what n selects, for a message.
+func (n names) scope() string {
+	if n.resourceGroup != "" {
+		return "resource group " + n.resourceGroup
+	}
+	return "subscription " + n.subscription
+}
+
+// notInScope returns the error for a missing endpoint whose name was found elsewhere. source is where
+// the other endpoints are listed.
+func notInScope(scope, name, source string, others []string) *endpoint.Error {
+	return &endpoint.Error{
+		Op: "find endpoint", Found: fmt.Sprintf("%s has no endpoint named %s, but %s has %s", scope, name, source, strings.Join(others, " and ")),
+		Remedy: "pass the resource ID if you meant the other endpoint", Err: endpoint.ErrNotFound,
+	}
 }
 
 // unnamedError means that an endpoint's subscription or resource group was not specified. The
@@ -136,7 +177,7 @@ func (n names) shortest(d defaults, listed []endpoint.Connection, id string) str
 		return name
 	}
 	same := func(c endpoint.Connection) bool { return strings.EqualFold(lastSegment(c.EndpointID), name) }
-	if i := slices.IndexFunc(listed, same); err == nil || i < 0 || slices.ContainsFunc(listed[i+1:], same) {
+	if i := slices.IndexFunc(listed, same); err == nil || i < 0 || !n.selects(id) || slices.ContainsFunc(listed[i+1:], same) {
 		return id
 	}
 	return name

@@ -56,6 +56,7 @@ type fleetFile struct {
 
 	lines        []int // on which the endpoints begin
 	defaultsLine int
+	emptyFields  error // about entries; only a run that deletes rejects them
 }
 
 // fleetMember is an entry of a fleet file, or the defaults for all entries.
@@ -129,6 +130,7 @@ func parseFleet(in io.Reader) (*fleetFile, error) {
 			return nil, err
 		}
 	}
+	p.fleet.emptyFields = p.empty.usageError()
 	return p.fleet, p.problems.usageError()
 }
 
@@ -142,6 +144,7 @@ type fleetParser struct {
 	mappingReader
 	fleet    *fleetFile
 	problems entryProblems
+	empty    entryProblems
 }
 
 // fieldSpelling removes the differences between resourceGroup, ResourceGroup and resource-group.
@@ -214,17 +217,12 @@ func (p *fleetParser) defaults(f field) error {
 	}
 	p.fleet.defaultsLine = f.line
 	problems := p.member(fields, &p.fleet.Defaults)
-	targets := p.fleet.Defaults.targets()
 	for _, d := range fields {
-		text, isText := targets[d.key].(*string)
-		switch {
-		case perEndpoint(d.key):
+		if perEndpoint(d.key) {
 			problems = append(problems, atLine(d.line, "%q cannot have a default; set it in each entry", d.key))
-		case isText && *text == "" && d.key != "message" && d.value.Kind == yaml.ScalarNode:
-			// An unset template variable must not select the cluster of the environment or profile.
-			problems = append(problems, atLine(d.line, "%s is empty; set a value or remove the field", d.key))
 		}
 	}
+	problems = append(problems, p.fleet.Defaults.emptyFields(fields))
 	p.problems.add(p.fleet.whereDefaults(), errors.Join(problems...))
 	return nil
 }
@@ -253,9 +251,24 @@ func (p *fleetParser) endpoints(f field) error {
 			return errTooManyValues
 		}
 		p.fleet.Endpoints, p.fleet.lines = append(p.fleet.Endpoints, member), append(p.fleet.lines, node.Line)
-		p.problems.add(p.fleet.where(len(p.fleet.Endpoints)-1), errors.Join(problems...))
+		at := p.fleet.where(len(p.fleet.Endpoints) - 1)
+		p.problems.add(at, errors.Join(problems...))
+		p.empty.add(at, member.emptyFields(fields))
 	}
 	return nil
+}
+
+// emptyFields reports the fields that locate an endpoint and are present but empty. An unset template
+// variable must not select the cluster or resource group of the environment or profile.
+func (m *fleetMember) emptyFields(fields []field) error {
+	values := map[string]string{"cluster": m.Cluster, "nodeGroup": m.NodeGroup, "subscription": m.Subscription, "resourceGroup": m.ResourceGroup, "subnet": m.Subnet}
+	var problems []error
+	for _, f := range fields {
+		if value, locates := values[f.key]; locates && value == "" && f.value.Kind == yaml.ScalarNode {
+			problems = append(problems, atLine(f.line, "%s is empty; set a value or remove the field", f.key))
+		}
+	}
+	return errors.Join(problems...)
 }
 
 // targets returns where the value of each field is stored.

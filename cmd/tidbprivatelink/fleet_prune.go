@@ -176,10 +176,15 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 		view := r.viewDeletion(targets[i], err)
 		view.Deleted = err == nil
 		views = append(views, view)
-		var unfinished *endpoint.Error
-		if ctx.Err() == nil {
+		var begun *endpoint.Error
+		switch {
+		case ctx.Err() == nil:
 			r.record(whereTarget(targets[i]), err, problems)
-		} else if errors.As(err, &unfinished) {
+		case !errors.As(err, &begun): // deleted, or skipped
+		case !errors.Is(err, ctx.Err()) && !errors.Is(err, context.Cause(ctx)) && !errors.Is(err, endpoint.ErrTemporary):
+			// The deletion failed before the interruption, possibly because the endpoint is somebody else's now.
+			r.warnings = append(r.warnings, view.failureView.String())
+		default:
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
 			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}

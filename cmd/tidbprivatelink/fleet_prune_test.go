@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -212,7 +215,7 @@ func TestFleetReportsAnInterruptedDeletion(t *testing.T) {
 			f.Fatalf("%+v", r)
 		}
 		f.simulator(func(sim *simulator.Simulator) { sim.Advance(5 * time.Minute) })
-		f.wantText(f.fleet(exitDone, shop("a"), "--prune --yes").log, "/b is registered in TiDB Cloud but was not found in Azure")
+		f.wantText(f.fleet(exitDone, shop("a"), "--prune --yes").log, "/b is registered in TiDB Cloud, but the registered endpoint was not found in Azure")
 		command, _, _ = strings.Cut(command, " --simulator")
 		f.run(exitDone, "", command+" --yes")
 		f.wantEndpoints("a")
@@ -256,5 +259,138 @@ func TestExportedFileChangesNothing(t *testing.T) {
 			}
 		}
 		f.wantText(f.run(exitFailed, "", "export --resource-group empty").log, "no connected endpoints")
+	})
+}
+
+// planFleet does what "fleet --prune --yes --max-deletions 2" does before it changes anything.
+func (f *fixture) planFleet(text string) *fleetRun {
+	f.t.Helper()
+	file, err := parseFleet(strings.NewReader(text))
+	f.check(err)
+	m, _, _ := machineFor(nil, "")
+	o := fleetOptions{prune: true, yes: true, maxDeletions: 2, changed: func(flag string) bool { return flag == "max-deletions" }}
+	r, err := (&app{machine: m}).newFleetRun(f.t.Context(), f.s, file, o)
+	f.check(err)
+	f.check(r.confirm(f.t.Context()))
+	return r
+}
+
+func (f *fixture) applyFleet(text string) {
+	f.t.Helper()
+	_, err := f.planFleet(text).apply(f.t.Context())
+	f.check(err)
+}
+
+// A file gives the full ID of its subnet, but no resource group. Applying it again on a machine whose
+// profile has a resource group must neither create a second endpoint nor prune the first.
+func TestProfileResourceGroupDoesNotRelocateAFleet(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "defaults: {cluster: '" + f.s.defaults.cluster + "', subnet: " + f.s.defaults.subnet + "}\n" + shop("orders")
+		f.sim.AddResourceGroup("sandbox", "eastus2")
+		f.s.defaults = defaults{subscription: f.s.defaults.subscription}
+		f.applyFleet(file)
+		before := f.inAzure("orders")
+		f.s.defaults.resourceGroup = "sandbox"
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		if _, err := (&app{}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{}); exitOf(err) != exitUsage || !strings.Contains(err.Error(), "resourceGroup: "+worldGroup) {
+			t.Errorf("got %v, want a usage error with the field to set", err)
+		}
+		f.applyFleet(file + "  resourceGroup: " + worldGroup + "\n- endpoint: new\n")
+		if after := f.inAzure("orders"); !slices.Equal(before, after) {
+			t.Errorf("the file replaced %s with %s", before, after)
+		}
+		if ids := f.inAzure("new"); len(ids) != 1 || !strings.Contains(ids[0], "/sandbox/") {
+			t.Errorf("got %s, want the new endpoint in the profile's resource group", ids)
+		}
+	})
+}
+
+// An unset template variable leaves a field of an entry empty. A run that deletes must reject
+// it, or the fleet creates the endpoint again in the default resource group and prunes the original.
+func TestFleetRejectsAnEmptyFieldInAnEntry(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a"), "")
+		f.simulator(func(sim *simulator.Simulator) { sim.AddResourceGroup("apps", "eastus2") })
+		var subnet string
+		f.simulator(func(sim *simulator.Simulator) { subnet = worldDefaults(sim).subnet })
+		file := func(group string) string { return shop("a", "orders\n  subnet: "+subnet+"\n  resourceGroup: "+group) }
+		f.fleet(exitDone, file("apps"), "")
+		f.fleet(exitUsage, file(""), "--prune --yes")
+		for _, field := range []string{"cluster", "nodeGroup", "subscription", "resourceGroup", "subnet"} {
+			empty := shop("a\n  " + field + ": ''")
+			f.wantText(f.fleet(exitUsage, empty, "--delete --yes").log, "line 4: "+field+" is empty")
+			f.fleet(exitDone, empty, "--dry-run")
+		}
+	})
+}
+
+// Whichever command replaces a fleet's broken endpoint, pruning must still delete it later.
+func TestReplacingAnEndpointKeepsItInItsFleet(t *testing.T) {
+	t.Parallel()
+	const entry = "endpoints: [{endpoint: b, maxReplacements: 1}]"
+	for way, test := range map[string]struct{ in, line string }{
+		"connect":       {"", "connect b --max-replacements 1"},
+		"unnamed fleet": {entry, "fleet -f -"},
+		"other fleet":   {"name: other\n" + entry, "fleet -f -"},
+	} {
+		t.Run(way, func(t *testing.T) {
+			testFleet(t, func(f fleetTest) {
+				f.fleet(exitDone, shop("a", "b"), "")
+				id := strings.TrimSpace(f.run(exitDone, "", "status b -o name").out)
+				f.simulator(func(sim *simulator.Simulator) {
+					if err := sim.RejectConnection(id, "by mistake"); err != nil {
+						f.Fatal(err)
+					}
+					sim.Advance(time.Hour)
+				})
+				f.run(exitDone, test.in, test.line)
+				f.fleet(exitDone, shop("a"), "--prune --yes")
+				f.wantEndpoints("a")
+			})
+		})
+	}
+}
+
+func TestFleetDeleteWarnsOfMissingEntries(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a"), "")
+		f.wantText(f.fleet(exitDone, shop("a", "missing"), "--delete --yes").log, "Warning: missing: listed in the file but not found in Azure")
+		f.wantEndpoints()
+	})
+}
+
+// An endpoint is handed over after the plan was made, so the fleet refuses to delete it. The run then
+// times out on another endpoint. It must not tell the user to disconnect the other fleet's endpoint.
+func TestInterruptedPruningDoesNotAdviseDeletingAnotherFleetsEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "given", "slow"))
+		r := f.planFleet(shop("a"))
+		id, err := privatelink.ParsePrivateEndpointID(f.inAzure("given")[0])
+		f.check(err)
+		poller, err := f.s.azure.BeginUpdatePrivateEndpointTags(t.Context(), id, map[string]string{ownertag.Fleet: "billing"}, nil)
+		f.check(err)
+		_, err = poller.PollUntilDone(t.Context(), nil)
+		f.check(err)
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodDelete, Path: "privateEndpoints/slow", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, Times: -1,
+		}))
+		ctx, cancel := context.WithTimeout(t.Context(), 150*time.Second)
+		defer cancel()
+		d, err := r.apply(ctx)
+		if err == nil || ctx.Err() == nil {
+			t.Fatalf("got %v, want a timeout", err)
+		}
+		if deletion := d.data.(fleetView).Deletions[0]; !strings.Contains(deletion.Error, "tag changed") {
+			t.Fatalf("got %+v, want a refusal", deletion)
+		}
+		if all := strings.Join(d.warnings, "\n"); !strings.Contains(all, "tag changed") || !strings.Contains(all, "the deletion of slow was interrupted") {
+			t.Errorf("got warnings %q, want the refusal and the unfinished deletion", d.warnings)
+		}
+		for _, warning := range d.warnings {
+			if strings.Contains(warning, "disconnect "+id.String()) {
+				t.Errorf("the command advises deleting the other fleet's endpoint: %s", warning)
+			}
+		}
 	})
 }

@@ -36,11 +36,16 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 	r := &fleetRun{app: a, session: s, file: file, options: o, owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
 	switch {
 	case o.delete:
+	case file.Name == "" && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }):
+		r.members = r.owner.Members(ctx, specs)
 	case file.Name == "":
 		for _, spec := range specs {
 			r.members = append(r.members, prune.Member{Spec: spec})
 		}
 	default:
+		if err := r.checkRelocation(ctx, specs); err != nil {
+			return nil, err
+		}
 		r.members = r.owner.Members(ctx, specs)
 		r.warnOfOtherFleets()
 	}

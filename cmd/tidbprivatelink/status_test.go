@@ -268,3 +268,18 @@ func TestWatchEndsOnlyOnRequest(t *testing.T) {
 		})
 	}
 }
+
+func withFixture(t *testing.T, test func(*testing.T, *fixture)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { test(t, newFixture(t)) })
+}
+
+// inAzure returns the IDs of the private endpoints with a name.
+func (f *fixture) inAzure(name string) (ids []string) {
+	for _, e := range f.sim.Snapshot().PrivateEndpoints {
+		if lastSegment(e.ID) == name {
+			ids = append(ids, e.ID)
+		}
+	}
+	return ids
+}

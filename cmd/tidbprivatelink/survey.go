@@ -100,6 +100,7 @@ func (s *session) surveyService(ctx context.Context, group endpoint.NodeGroupID)
 // groupListing is the list of a resource group's private endpoints.
 type groupListing struct {
 	endpoints map[string]privatelink.PrivateEndpoint // by lowercase name
+	denied    bool
 	err       error
 }
 
@@ -110,7 +111,7 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 	if err != nil && !absent(err) && !errors.Is(err, endpoint.ErrPermission) {
 		return groupListing{err: err}
 	}
-	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}}
+	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}, denied: errors.Is(err, endpoint.ErrPermission)}
 	for _, e := range all {
 		listing.endpoints[strings.ToLower(e.ID.Name)] = e
 	}

@@ -6,6 +6,7 @@
 package prune
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -18,7 +19,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// Fleet is a named fleet and the clients that manage it. All fields are required.
+// Fleet is a named fleet and the clients that manage it. All clients are required. A fleet without a
+// name owns nothing, and only keeps replaced endpoints in their fleets.
 type Fleet struct {
 	Name   string
 	Client *endpoint.Client
@@ -28,7 +30,7 @@ type Fleet struct {
 
 // Member is an endpoint that a fleet lists.
 type Member struct {
-	// Spec is the spec to connect. It has the ownership tags unless the endpoint is adopted.
+	// Spec is the spec to connect. It has this fleet's ownership tags unless the endpoint is adopted.
 	Spec endpoint.Spec
 	// OtherFleet is the name of another fleet that owns the endpoint, or "".
 	OtherFleet string
@@ -38,7 +40,7 @@ type Member struct {
 
 // Members returns one Member for each spec. It adds the ownership tags to the specs of endpoints that
 // do not exist yet or already belong to the fleet, so that an endpoint that somebody else created
-// never gets them.
+// never gets them. If a spec may replace another fleet's endpoint, it gets that endpoint's ownership tags.
 func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 	type listing struct {
 		endpoints inventory
@@ -70,12 +72,16 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 // ConnectAll connects the specs of members. Unlike a direct call of [endpoint.Client.ConnectAll], it
 // never writes the ownership tags to an endpoint that exists.
 func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.ConnectAllOptions) iter.Seq[endpoint.ConnectAllResult] {
-	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
+	name := f.Name
+	for _, spec := range specs { // a fleet without a name acts for the owners of what it replaces
+		name = cmp.Or(name, ownertag.Value(spec.Tags, ownertag.Fleet))
+	}
+	return f.Client.ConnectAll(ownertag.NewContext(ctx, name), specs, options)
 }
 
 func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool) Member {
-	if exists && !f.owns(existing) {
-		return Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
+	if f.Name == "" || exists && !f.owns(existing) {
+		return adopted(spec, existing)
 	}
 	tags := map[string]string{ownertag.Fleet: f.Name, ownertag.Cluster: strings.TrimSuffix(spec.NodeGroup.Cluster+"/"+spec.NodeGroup.ID, "/")}
 	if !exists {
@@ -88,6 +94,19 @@ func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, 
 	maps.Copy(tags, spec.Tags)
 	spec.Tags = tags
 	return Member{Spec: spec}
+}
+
+// adopted returns the member for an endpoint that the fleet does not own. A replacement must stay in
+// the fleet that does own it, or pruning would leave it behind.
+func adopted(spec endpoint.Spec, existing privatelink.PrivateEndpoint) Member {
+	m := Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
+	if m.OtherFleet == "" || spec.MaxReplacements <= 0 {
+		return m
+	}
+	m.Spec.Tags = maps.Clone(existing.Tags)
+	maps.DeleteFunc(m.Spec.Tags, func(name, _ string) bool { return !ownertag.Reserved(name) })
+	maps.Copy(m.Spec.Tags, spec.Tags)
+	return m
 }
 
 func (f Fleet) owns(e privatelink.PrivateEndpoint) bool {

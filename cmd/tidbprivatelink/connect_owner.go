@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+)
+
+// withOwner adds the ownership tags of an existing endpoint to a spec that may replace it, so that the
+// replacement stays in its fleet. It returns that fleet, or "". Ownership tags in the spec take precedence.
+func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (_ endpoint.Spec, fleet string, err error) {
+	if spec.MaxReplacements <= 0 || slices.ContainsFunc(slices.Collect(maps.Keys(spec.Tags)), ownertag.Reserved) {
+		return spec, "", nil
+	}
+	m := prune.Fleet{Client: s.client, Azure: s.azure, TiDB: s.tidb}.Members(ctx, []endpoint.Spec{spec})[0]
+	return m.Spec, m.OtherFleet, m.Err
+}
+
+// connectInFleet connects an endpoint without taking it out of the fleet that owns it.
+func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endpoint.Endpoint, error) {
+	spec, fleet, err := s.withOwner(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	ep, err := s.client.Connect(ownertag.NewContext(ctx, fleet), spec, nil)
+	if err != nil && fleet != "" && (ctx.Err() != nil || s.progress.deleted) {
+		// The tags disappear with the private endpoint, so another run cannot read them.
+		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add --tag %s --tag %s",
+			fleet, spec.EndpointID.Name, quoted(ownertag.Fleet+"="+fleet), quoted(ownertag.Cluster+"="+ownertag.Value(spec.Tags, ownertag.Cluster))))
+	}
+	return ep, err
+}
