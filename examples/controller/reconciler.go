@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,9 +48,11 @@ type reconciler struct {
 }
 
 func addReconciler(manager ctrl.Manager, endpoints endpointClient, checkInterval time.Duration) error {
+	// "kubectl replace" drops the finalizer without changing the generation.
+	lacksFinalizer := predicate.NewPredicateFuncs(func(o client.Object) bool { return !controllerutil.ContainsFinalizer(o, finalizer) })
 	return ctrl.NewControllerManagedBy(manager).
 		// Without the predicate, each status update would start the next call before its pause is over.
-		For(&PrivateEndpoint{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&PrivateEndpoint{}, builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, lacksFinalizer))).
 		Owns(&corev1.Secret{}, builder.OnlyMetadata).
 		Complete(&reconciler{manager.GetClient(), manager.GetEventRecorder("tidb-endpoint-controller"), endpoints, checkInterval})
 }
@@ -71,6 +74,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 
 	before := object.DeepCopy()
+	dropForeignStatus(ctx, object)
 	step := r.connect
 	if deleting {
 		step = r.disconnect
@@ -84,6 +88,21 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: after}, nil
+}
+
+// dropForeignStatus clears a status that was written for another object, as after a restore from a
+// backup. Its state would make the finalizer delete that object's endpoint.
+func dropForeignStatus(ctx context.Context, object *PrivateEndpoint) {
+	status := &object.Status
+	otherUID := status.ObjectUID != "" && status.ObjectUID != object.UID
+	// A status without ObjectUID is identified by the endpoint's name, which contains the UID.
+	otherEndpoint := status.EndpointID != "" && !strings.HasSuffix(strings.ToLower(status.EndpointID), "/"+endpointName(object))
+	if otherUID || otherEndpoint {
+		ctrl.LoggerFrom(ctx).Info("Ignoring the status of another object. Its endpoint is kept. Delete the endpoint if that object no longer exists",
+			"endpointID", status.EndpointID, "objectUID", status.ObjectUID)
+		*status = PrivateEndpointStatus{}
+	}
+	status.ObjectUID = object.UID
 }
 
 // connect takes one step toward a working endpoint, and returns the pause before the next.
@@ -118,15 +137,16 @@ func (r *reconciler) connect(ctx context.Context, object *PrivateEndpoint) time.
 
 // disconnect takes one step toward deleting the endpoint. It returns 0 when nothing is left to delete.
 func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) time.Duration {
-	spec, err := specOf(object)
-	if err != nil && object.Status.State == "" {
-		return 0 // the spec was never valid, so nothing was created
-	}
+	spec, specErr := specOf(object)
 	// The state records what was created, so the spec may have changed or become invalid since.
 	result, err := r.endpoints.ReconcileDisconnect(ctx, spec, &endpoint.ReconcileOptions{State: object.Status.State})
 	object.Status.State = result.State
+	var failure *endpoint.Error
 	switch {
-	case errors.Is(err, endpoint.ErrMismatch): // the endpoint belongs to somebody else
+	case specErr != nil && errors.Is(err, endpoint.ErrInvalidArgument) && errors.As(err, &failure) && failure.Origin == "":
+		// The call rejects the spec, without asking a cloud, only if the state records no endpoint.
+		result.Message = fmt.Sprintf("no private endpoint is recorded, and %s was not checked, because the spec is invalid: %v", endpointName(object), specErr)
+	case errors.Is(err, endpoint.ErrMismatch): // the endpoint cannot be confirmed as this object's
 		result.Message = err.Error()
 	case err != nil:
 		return reportError(object, err, result.After)
@@ -134,15 +154,20 @@ func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) ti
 		return reportProgress(object, result, false)
 	}
 	if result.Message != "" {
-		r.events.Eventf(object, nil, corev1.EventTypeWarning, "NotFullyDeleted", "Disconnect", "%.1000s", result.Message)
+		r.reportLeftovers(ctx, object, result.Message)
 	}
 	return 0
 }
 
-// specOf returns the spec of an object's endpoint. The Azure name contains the object's UID, so two
+// endpointName returns the Azure name of an object's endpoint. It contains the object's UID, so two
 // objects never manage the same endpoint, even in different namespaces or Kubernetes clusters.
+func endpointName(object *PrivateEndpoint) string {
+	return fmt.Sprintf("%.50s-%.8s", object.Name, object.UID)
+}
+
+// specOf returns the spec of an object's endpoint.
 func specOf(object *PrivateEndpoint) (endpoint.Spec, error) {
-	spec, err := endpoint.ParseSpec(object.Spec.ClusterID, object.Spec.SubnetID, fmt.Sprintf("%.50s-%.8s", object.Name, object.UID))
+	spec, err := endpoint.ParseSpec(object.Spec.ClusterID, object.Spec.SubnetID, endpointName(object))
 	spec.NodeGroup.ID, spec.MaxReplacements = object.Spec.NodeGroupID, object.Spec.MaxReplacements
 	spec.Tags, spec.UpdateTags = object.Spec.Tags, true
 	return spec, err

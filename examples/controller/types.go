@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // The types in this file must match config/crd.yaml, which documents each field.
@@ -43,6 +44,7 @@ type PrivateEndpointStatus struct {
 	EndpointID string             `json:"endpointID,omitempty"`
 	Host       string             `json:"host,omitempty"`
 	State      string             `json:"state,omitempty"`
+	ObjectUID  types.UID          `json:"objectUID,omitempty"`
 }
 
 // PrivateEndpointList is a list of PrivateEndpoint objects.

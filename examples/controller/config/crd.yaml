@@ -76,6 +76,9 @@ spec:
                 state:
                   description: Opaque state of the controller. Do not edit it.
                   type: string
+                objectUID:
+                  description: UID of the object that this status was written for. The controller ignores the status of another object.
+                  type: string
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

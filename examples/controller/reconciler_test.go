@@ -1,0 +1,179 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache/informertest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllertest"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A backup is restored with its status into a second Kubernetes cluster, and the copy is deleted
+// after the drill. The copy has its own UID, so the original keeps its endpoint.
+func TestDeletingARestoredCopySparesTheOriginal(t *testing.T) {
+	for name, backUp := range map[string]func(*PrivateEndpointStatus){
+		"whole status":  func(*PrivateEndpointStatus) {},
+		"no objectUID":  func(s *PrivateEndpointStatus) { s.ObjectUID = "" },
+		"no endpointID": func(s *PrivateEndpointStatus) { s.EndpointID = "" },
+	} {
+		for _, connect := range []bool{true, false} {
+			t.Run(fmt.Sprintf("%s, connect=%t", name, connect), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					production, drill := newOffline(t), newOffline(t)
+					drill.clouds, drill.endpoints = production.clouds, production.endpoints
+					original := production.create("11111111-0000")
+					production.connected(original)
+
+					restored := drill.create("22222222-0000")
+					restored.Finalizers = original.Finalizers
+					check(t, drill.kube.Update(t.Context(), restored))
+					restored.Status = original.DeepCopy().Status
+					backUp(&restored.Status)
+					check(t, drill.kube.Status().Update(t.Context(), restored))
+					left := restored.Status.EndpointID
+					if connect {
+						drill.connected(restored)
+					}
+					drill.deleted(restored)
+					if now := production.clouds.Simulator.Snapshot().PrivateEndpoints; len(now) != 1 || !production.exists(original.Status.EndpointID) {
+						t.Errorf("got the endpoints %+v, want only the original's", now)
+					}
+					if log := drill.log.String(); !strings.Contains(log, "status of another object") || !strings.Contains(log, left) {
+						t.Errorf("the log does not report the original's endpoint: %s", log)
+					}
+				})
+			})
+		}
+	}
+}
+
+// Only the state records the endpoint of an object whose subnet is no longer valid. The finalizer deletes
+// it even if the status has no objectUID, and stays while a cloud rejects the requests.
+func TestFinalizerDeletesTheRecordedEndpointOfAnInvalidSpec(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		o.connected(object)
+		id := object.Status.EndpointID
+		object.Status.ObjectUID = ""
+		check(t, o.kube.Status().Update(t.Context(), object))
+		object.Spec.SubnetID = "default"
+		check(t, o.kube.Update(t.Context(), object))
+		check(t, o.kube.Delete(t.Context(), object))
+
+		check(t, o.clouds.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Cloud: "tidbcloud", Status: http.StatusBadRequest}))
+		_, err := o.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(object)})
+		check(t, err)
+		check(t, o.kube.Get(t.Context(), client.ObjectKeyFromObject(object), object))
+		if c := meta.FindStatusCondition(object.Status.Conditions, conditionReady); c.Reason != string(endpoint.CodeInvalidArgument) {
+			t.Errorf("got the condition %+v, want the error from TiDB Cloud", c)
+		}
+		if o.run(object) || o.exists(id) {
+			t.Errorf("the object or its endpoint remains: %+v", object.Status.Conditions)
+		}
+	})
+}
+
+// Reconcile rejects an object's spec and creates nothing. The subnet is then edited into something
+// that is not a resource ID. The object can still be deleted.
+func TestObjectThatCreatedNothingLosesItsFinalizer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		object.Spec.SubnetID += "-typo"
+		check(t, o.kube.Update(t.Context(), object))
+		o.run(object)
+		object.Spec.SubnetID = "default"
+		check(t, o.kube.Update(t.Context(), object))
+		o.deleted(object)
+		if log := o.log.String(); !strings.Contains(log, "invalid: check subnet") {
+			t.Errorf("the log does not report the subnet: %s", log)
+		}
+	})
+}
+
+// watches is a cache whose events the test sends itself.
+type watches struct {
+	informertest.FakeInformers
+	objects, secrets *controllertest.FakeInformer
+}
+
+func (w *watches) GetInformer(_ context.Context, object client.Object, _ ...cache.InformerGetOption) (cache.Informer, error) {
+	if _, ok := object.(*PrivateEndpoint); ok {
+		return w.objects, nil
+	}
+	return w.secrets, nil
+}
+
+type noNetwork struct{}
+
+func (noNetwork) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, errors.New("this test has no API server")
+}
+
+// "kubectl replace" with an unchanged spec drops the finalizer and keeps the generation. The controller
+// adds the finalizer again, so deleting the object ten minutes later deletes the endpoint.
+func TestFinalizerReturnsAfterAReplace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		w := &watches{objects: controllertest.NewFakeInformer(controllertest.Synced), secrets: controllertest.NewFakeInformer(controllertest.Synced)}
+		options, err := managerOptions()
+		check(t, err)
+		options.Logger, options.Controller.SkipNameValidation = logr.Discard(), new(true)
+		options.NewCache = func(*rest.Config, cache.Options) (cache.Cache, error) { return w, nil }
+		options.NewClient = func(*rest.Config, client.Options) (client.Client, error) { return o.kube, nil }
+		manager, err := ctrl.NewManager(&rest.Config{Host: "kubernetes.invalid", Transport: noNetwork{}}, options)
+		check(t, err)
+		check(t, addReconciler(manager, o.endpoints, time.Hour))
+		ctx, cancel := context.WithCancel(t.Context())
+		stopped := make(chan error)
+		go func() { stopped <- manager.Start(ctx) }()
+		defer func() { cancel(); check(t, <-stopped); time.Sleep(time.Hour) }()
+		time.Sleep(time.Minute)
+
+		object := o.create("11111111-0000")
+		key := client.ObjectKeyFromObject(object)
+		w.objects.Add(object.DeepCopy())
+		time.Sleep(15 * time.Minute)
+		check(t, o.kube.Get(ctx, key, object))
+		if !meta.IsStatusConditionTrue(object.Status.Conditions, "Ready") {
+			t.Fatalf("the object is not ready: %+v", object.Status.Conditions)
+		}
+
+		replaced := object.DeepCopy()
+		replaced.Finalizers = nil
+		check(t, o.kube.Update(ctx, replaced))
+		w.objects.Update(object, replaced)
+		time.Sleep(10 * time.Minute)
+
+		check(t, o.kube.Delete(ctx, replaced.DeepCopy()))
+		deleting := &PrivateEndpoint{}
+		if err := o.kube.Get(ctx, key, deleting); apierrors.IsNotFound(err) {
+			w.objects.Delete(replaced)
+		} else {
+			check(t, err)
+			deleting.Generation++ // as the API server does when it sets the deletion timestamp
+			w.objects.Update(replaced, deleting)
+		}
+		time.Sleep(2 * time.Hour)
+		if o.exists(object.Status.EndpointID) {
+			t.Error("the object was deleted, but its endpoint remains")
+		}
+	})
+}
