@@ -185,8 +185,6 @@ func (o fleetOptions) checkFile(f *fleetFile) error {
 		return usage("--file "+o.file, looksLike("the file lists no endpoints"))
 	case f.Name == "" && o.deletes():
 		return misused("--file %s: the fleet has no name, so it owns no endpoints; add a top-level \"name\" field; to delete endpoints that were created while the fleet had no name, use the disconnect command", o.file)
-	case o.deletes():
-		return usage("--file "+o.file, f.emptyFields)
 	}
 	return nil
 }

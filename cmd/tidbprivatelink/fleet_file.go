@@ -56,7 +56,7 @@ type fleetFile struct {
 
 	lines        []int // on which the endpoints begin
 	defaultsLine int
-	emptyFields  error // about entries; only a run that deletes rejects them
+	emptyFields  []error // of each entry; see [fleetRun.checkEmptyFields]
 }
 
 // fleetMember is an entry of a fleet file, or the defaults for all entries.
@@ -130,7 +130,6 @@ func parseFleet(in io.Reader) (*fleetFile, error) {
 			return nil, err
 		}
 	}
-	p.fleet.emptyFields = p.empty.usageError()
 	return p.fleet, p.problems.usageError()
 }
 
@@ -144,7 +143,6 @@ type fleetParser struct {
 	mappingReader
 	fleet    *fleetFile
 	problems entryProblems
-	empty    entryProblems
 }
 
 // fieldSpelling removes the differences between resourceGroup, ResourceGroup and resource-group.
@@ -251,9 +249,8 @@ func (p *fleetParser) endpoints(f field) error {
 			return errTooManyValues
 		}
 		p.fleet.Endpoints, p.fleet.lines = append(p.fleet.Endpoints, member), append(p.fleet.lines, node.Line)
-		at := p.fleet.where(len(p.fleet.Endpoints) - 1)
-		p.problems.add(at, errors.Join(problems...))
-		p.empty.add(at, member.emptyFields(fields))
+		p.problems.add(p.fleet.where(len(p.fleet.Endpoints)-1), errors.Join(problems...))
+		p.fleet.emptyFields = append(p.fleet.emptyFields, member.emptyFields(fields))
 	}
 	return nil
 }

@@ -306,8 +306,8 @@ func TestProfileResourceGroupDoesNotRelocateAFleet(t *testing.T) {
 	})
 }
 
-// An unset template variable leaves a field of an entry empty. A run that deletes must reject
-// it, or the fleet creates the endpoint again in the default resource group and prunes the original.
+// An unset template variable leaves a field of an entry empty. The fleet must not create the endpoint
+// again in the default resource group and prune the original. An empty field that moves nothing is accepted.
 func TestFleetRejectsAnEmptyFieldInAnEntry(t *testing.T) {
 	testFleet(t, func(f fleetTest) {
 		f.fleet(exitDone, shop("a"), "")
@@ -316,11 +316,9 @@ func TestFleetRejectsAnEmptyFieldInAnEntry(t *testing.T) {
 		f.simulator(func(sim *simulator.Simulator) { subnet = worldDefaults(sim).subnet })
 		file := func(group string) string { return shop("a", "orders\n  subnet: "+subnet+"\n  resourceGroup: "+group) }
 		f.fleet(exitDone, file("apps"), "")
-		f.fleet(exitUsage, file(""), "--prune --yes")
+		f.wantText(f.fleet(exitUsage, file(""), "--prune --yes").log, "resourceGroup is empty")
 		for _, field := range []string{"cluster", "nodeGroup", "subscription", "resourceGroup", "subnet"} {
-			empty := shop("a\n  " + field + ": ''")
-			f.wantText(f.fleet(exitUsage, empty, "--delete --yes").log, "line 4: "+field+" is empty")
-			f.fleet(exitDone, empty, "--dry-run")
+			f.fleet(exitDone, shop("a\n  "+field+": ''", "orders\n  subnet: "+subnet+"\n  resourceGroup: apps"), "--prune --yes")
 		}
 	})
 }

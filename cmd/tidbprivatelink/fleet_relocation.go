@@ -40,3 +40,22 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 	}
 	return problems.usageError()
 }
+
+// checkEmptyFields rejects an entry with an empty field if pruning would delete an endpoint with the
+// entry's name. An unset template variable has then moved the entry to a default location.
+func (r *fleetRun) checkEmptyFields(specs []endpoint.Spec) error {
+	if !r.options.prune {
+		return nil
+	}
+	pruned := map[string]bool{}
+	for _, target := range r.deletions.Targets {
+		pruned[strings.ToLower(target.Spec.EndpointID.Name)] = true
+	}
+	var problems entryProblems
+	for i, spec := range specs {
+		if pruned[strings.ToLower(spec.EndpointID.Name)] {
+			problems.add(r.file.where(i), r.file.emptyFields[i])
+		}
+	}
+	return usage("--file "+r.options.file, problems.usageError())
+}

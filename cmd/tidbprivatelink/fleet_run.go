@@ -50,9 +50,11 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		r.warnOfOtherFleets()
 	}
 	if o.deletes() {
-		err = r.planDeletions(ctx, specs)
+		if err := r.planDeletions(ctx, specs); err != nil {
+			return nil, err
+		}
 	}
-	return r, err
+	return r, r.checkEmptyFields(specs)
 }
 
 // readable returns the specs that may be connected, and the index of each in the file.
