@@ -41,6 +41,9 @@ func (e *Endpoint) register(ctx context.Context) error {
 	}, nil)
 	if err == nil {
 		e.setConnection(newConnection(wire))
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		e.identify()
 		return nil
 	}
 	// The reply may be lost, or another program may have registered the endpoint:

@@ -113,8 +113,8 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, lookAgain
 			continue
 		}
-		a.findings[i] = a.secondLook(ctx, i)
 		readAt[i] = time.Now()
+		a.findings[i] = a.secondLook(ctx, i)
 	}
 	for i, at := range readAt {
 		if time.Since(at) > maxVerdictAge && len(a.findings[i].SafeToDelete) > 0 {

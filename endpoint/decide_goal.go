@@ -33,7 +33,7 @@ func awaiting() goal { return goal{rules: decideActive, keeps: true} }
 
 func disconnecting() goal { return goal{rules: decideRemoval, removes: true} }
 
-func unregistering() goal { return goal{rules: decideOwnRegistration, registrationOnly: true} }
+func unregistering() goal { return goal{rules: decideUnregister, registrationOnly: true} }
 
 func cleaningUp() goal { return goal{rules: decideLeftover, removes: true, registrationOnly: true} }
 
@@ -51,6 +51,9 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case action == ActionAccept:
 		// An Approved connection is a registered one. A list may lack it once.
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
+	case action == ActionUnregister && g.registrationOnly && !g.removes:
+		// A registration that the caller has not seen may belong to a successor that Azure does not show yet.
+		return now.endpoint.onlyRegistered() && now.endpoint.Connection.ID != now.recorded
 	case action == ActionUnregister:
 		// After the run has deleted the private endpoint, or proved it gone, its registration follows
 		// at once.

@@ -72,9 +72,13 @@ func (s situation) requireCleanedUp(spec Spec) error {
 	if !c.Status.registered() || c.Status == StatusPending || s.verdict(spec).ready {
 		return nil
 	}
+	reason := "another private endpoint now has this ID"
+	if s.recorded != "" && s.recorded != c.ID {
+		reason = "it may belong to another private endpoint with this ID"
+	}
 	return advise(&Error{
 		Op: opDisconnect, Origin: OriginTiDBCloud, Resource: s.endpoint.ID.String(), Err: ErrMismatch,
-		Found: s.service.NodeGroup.String() + " still has registration " + c.ID + ", because another private endpoint now has this ID",
+		Found: s.service.NodeGroup.String() + " still has registration " + c.ID + ", because " + reason,
 	}, "if that endpoint does not need the registration, delete the registration in TiDB Cloud[ with {Endpoint.Unregister}]")
 }
 

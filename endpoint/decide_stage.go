@@ -13,8 +13,8 @@ type situation struct {
 	notFound error
 	// elsewhere is a registration with another node group that may own the endpoint.
 	elsewhere Connection
-	// recorded is the registration that Reconcile recorded for the endpoint. It is set only if somebody
-	// else may have reused the endpoint's name.
+	// recorded is the registration that Reconcile or a fleet recorded, or that the caller of Unregister has
+	// seen. It is set only if somebody else may have reused the endpoint's name.
 	recorded string
 	// retired means that the registration or its endpoint was deleted a moment ago. See [retirements].
 	retired bool

@@ -67,8 +67,8 @@ type UnregisterOptions struct {
 // Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
 // registered, or if its connection in Azure is Pending or Approved.
 //
-// If the name now belongs to an endpoint in another subnet that uses the registration, the error
-// matches [ErrMismatch]. To act on that endpoint, call [Endpoint.Refresh] first.
+// If the name has been reused and the registration belongs to the new endpoint, the error matches
+// [ErrMismatch]. A new endpoint in the same subnet counts as the same endpoint. See [Endpoint.Refresh].
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)
@@ -96,9 +96,13 @@ func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
 
 // toward refreshes the endpoint and runs until the goal is reached.
 func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
-	run, err := e.run(ctx, e.beginCall(), goal)
+	known := e.beginCall()
+	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if err != nil {
 		return nil, err
+	}
+	if goal.registrationOnly {
+		run.recorded = known.registration
 	}
 	return run, run.finish(ctx)
 }

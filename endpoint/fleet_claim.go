@@ -13,6 +13,8 @@ import (
 type claim struct {
 	Spec  Spec   `json:",omitzero"`  // omitted from the saved form if it is the member's spec
 	Group string `json:",omitempty"` // the ID of the node group, even if Spec leaves it out
+	// Registration is the last registration that the endpoint was seen with, or sameRegistration in the saved form.
+	Registration string `json:",omitempty"`
 	// Named means that the node group is known not to be the cluster's default one.
 	Named bool `json:",omitempty"`
 	// Former contains the member's earlier claims at other node groups, whose registrations must
@@ -22,7 +24,9 @@ type claim struct {
 
 // succeededBy returns the claim that replaces c, with the earlier claims at all other node groups.
 func (c claim) succeededBy(next claim) claim {
-	for _, former := range append(slices.Clip(c.Former), claim{Spec: c.Spec, Group: c.Group, Named: c.Named}) {
+	earlier := slices.Clip(c.Former)
+	c.Former = nil
+	for _, former := range append(earlier, c) {
 		if former.Group != "" && former.Group != next.Group {
 			next.Former = append(next.Former, former)
 		}
@@ -51,11 +55,11 @@ func (m *member) withFormerRegistrations(err error) error {
 	return err
 }
 
-// rejectedRemoval reports whether the member has never had an endpoint, and its removal has found
-// somebody else's. Only LookNow retries such a removal. Otherwise it could delete a registration or a
-// successor of that endpoint long afterward.
+// rejectedRemoval reports whether a removal has found only somebody else's endpoint. Only LookNow
+// retries it. Otherwise it could delete that endpoint's registration or successor long afterward.
 func (m *member) rejectedRemoval() bool {
-	return m.Resting && m.Removing && m.Owned.Group == "" && errors.Is(m.err, ErrMismatch) && len(m.snapshot().fromSpec(m.spec)) > 0
+	own := m.Owned.Registration != "" && m.Owned.Registration == m.snapshot().Connection.ID
+	return m.Resting && m.Removing && !m.Cleanup && errors.Is(m.err, ErrMismatch) && !own
 }
 
 // moved reports whether the member owned an endpoint at another node group than the service's.
@@ -84,7 +88,13 @@ func (m *member) updateClaim() {
 	v, first := now.verdict(m.spec), m.Owned.Group == ""
 	if m.created && (first || !v.exists) || v.described() && (first || m.created || now.endpoint.shows(m.spec)) {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
-		m.Owned = m.Owned.succeededBy(claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group})
+		next := claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
+		if c := now.endpoint.Connection; c.Status.registered() {
+			next.Registration = c.ID
+		} else if m.Owned.Group == group && !m.created {
+			next.Registration = m.Owned.Registration
+		}
+		m.Owned = m.Owned.succeededBy(next)
 	}
 }
 
@@ -99,6 +109,9 @@ func (m *member) narrowClaim(now situation) {
 	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
 	if replaced && (now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0) {
 		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
+		if owned.CustomNetworkInterfaceName == "" && m.Owned.Registration == "" && m.err != nil {
+			m.Owned = claim{Former: m.Owned.Former} // no read has ever shown the endpoint, so its creation had no effect
+		}
 	}
 }
 

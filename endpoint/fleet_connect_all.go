@@ -113,7 +113,7 @@ func (f *fleet) giveUp(err error, yield func(ConnectAllResult) bool) {
 		switch {
 		case m.Resting:
 		case m.interruption != nil:
-			m.err = m.interruption
+			m.err = m.withLeftovers(asError(m.Action.String(), m.resource(), m.interruption))
 		default:
 			m.err = m.unfinished(err)
 		}

@@ -21,7 +21,9 @@ func (r *run) act(ctx context.Context, action Action) error {
 	before := r.endpoint.Snapshot()
 	err := action.info().send(r, ctx)
 	_, limited := limitedUntil(err)
-	if (action == ActionDeleteEndpoint || action == ActionUnregister) && !limited && !rejected(err) {
+	// If the pipeline may retry a request, a rejection can follow an attempt whose response was lost.
+	retried := action == ActionUnregister && !pipeline.IsOnce(ctx) && (errors.Is(err, ErrTemporary) || errors.Is(err, ErrAuthentication))
+	if (action == ActionDeleteEndpoint || action == ActionUnregister) && (retried || !limited && !rejected(err)) {
 		r.Deleted.set(action, true)
 		r.retire(before.Connection.ID)
 		// Only a registered endpoint can be ready, so the interface need not be saved.

@@ -228,3 +228,41 @@ func TestAuditDropsAVerdictThatThrottlingHasOutdated(t *testing.T) {
 		}
 	})
 }
+
+// TiDB Cloud throttles the list that follows the second read of a candidate in Azure. Meanwhile the name
+// is used for another cluster. Audit must not call the working endpoint safe to delete.
+func TestAuditCountsTheAgeOfAVerdictFromItsFirstRequest(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		second, _ := w.another(simulator.Cluster{})
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		var until time.Time
+		connected := make(chan endpoint.EndpointSnapshot, 1)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case readsEndpoint(r, w.Spec) && until.IsZero():
+				until = time.Now().Add(8 * time.Minute)
+				go func() {
+					time.Sleep(time.Second)
+					w.deleteInAzure(w.Spec.EndpointID)
+					connected <- w.connect(second)
+				}()
+			case strings.Contains(r.URL.Host, "tidbapi") && time.Now().Before(until):
+				return tooMany(r, "60")
+			}
+			return w.Simulator.Do(r)
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster, second.NodeGroup.Cluster)
+		end := time.Now()
+		if working := <-connected; !time.Now().Equal(end) || !w.works(working) {
+			t.Fatal("the endpoint did not work when the audit ended")
+		}
+		for _, f := range audit.Findings {
+			if slices.Contains(f.SafeToDelete, endpoint.OriginAzure) {
+				t.Errorf("a working endpoint is called safe to delete in Azure: %s, %s", f.Kind, f.Found)
+			}
+		}
+	})
+}

@@ -162,3 +162,28 @@ func TestReleaseKeepsAMemberThatIsBeingReplaced(t *testing.T) {
 		}
 	})
 }
+
+// The tags of a member change after its replacement has begun to delete. Release must still ignore it.
+func TestReleaseKeepsAMemberWhoseTagsChangeDuringAReplacement(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		fleet := fleetOf(t, spec)
+		for i := 0; w.deletions() == 0; i++ {
+			if i == 100 {
+				t.Fatal("the replacement does not begin")
+			}
+			time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		}
+		if fleet.Release(spec.EndpointID) != 0 {
+			t.Fatal("the member was released before its tags changed")
+		}
+		spec.Tags = map[string]string{"team": "sales"}
+		check(t, fleet.Set(spec))
+		if fleet.Release(spec.EndpointID) != 0 {
+			time.Sleep(time.Hour)
+			t.Errorf("Release dropped a half-deleted member, and leaves %q", w.remains())
+		}
+	})
+}

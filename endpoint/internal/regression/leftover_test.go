@@ -3,6 +3,7 @@ package regression
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -151,4 +152,96 @@ func TestReadOnlyKeyDeletesNothingWhileTheListLags(t *testing.T) {
 			t.Errorf("a read-only key deleted the private endpoint of a registration: %v", err)
 		}
 	})
+}
+
+// losingUnregistration returns a client that loses the response to its first deletion in TiDB Cloud, and
+// whose further deletions there are throttled.
+func (w testbed) losingUnregistration() *endpoint.Client {
+	lost := false
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		unregisters := r.Method == http.MethodDelete && strings.Contains(r.URL.Host, "tidbapi")
+		if unregisters && lost {
+			return tooMany(r, "60")
+		}
+		response, err := w.Simulator.Do(r)
+		if err == nil && unregisters && response.StatusCode == http.StatusOK {
+			lost = true
+			return nil, errors.Join(io.ErrUnexpectedEOF, response.Body.Close())
+		}
+		return response, err
+	})
+}
+
+// The response to Unregister's deletion is lost, the retry is throttled until the deadline, and reads lag
+// by 90 seconds. The client has deleted the registration, so its next Connect must not report it as ready.
+func TestConnectAfterALostUnregistrationWhileReadsLag(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 90 * time.Second, TiDBCloud: 90 * time.Second, Steady: true}})
+		client := w.losingUnregistration()
+		ep, err := client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		defer cancel()
+		if err := ep.Unregister(ctx, nil); err == nil || w.deletions() != 1 {
+			t.Fatal("Unregister was not interrupted after its deletion:", err)
+		}
+		switch again, err := client.Connect(t.Context(), w.Spec, nil); {
+		case err == nil && !w.works(again.Snapshot()):
+			t.Error("Connect reports a registration as ready that the client has deleted")
+		case err != nil && !errors.Is(err, endpoint.ErrUnusable):
+			t.Fatal(err)
+		}
+	})
+}
+
+// Disconnect deletes the registration of a rejected endpoint. The response is lost, and the retry is
+// throttled until the deadline. The error must not claim that nothing was deleted.
+func TestErrorAfterALostUnregistrationAndAThrottledRetry(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 150*time.Second)
+		defer cancel()
+		err := w.losingUnregistration().Disconnect(ctx, w.Spec, nil)
+		if err == nil || w.deletions() != 1 {
+			t.Fatal("Disconnect was not interrupted after its first deletion:", err)
+		}
+		if strings.Contains(err.Error(), "nothing was deleted") {
+			t.Error("only the private endpoint remains, and the error is:", err)
+		}
+	})
+}
+
+// A replacement deletes the private endpoint, and the deadline passes while TiDB Cloud fails to delete
+// the registration. ConnectAll must report the remaining registration, as Connect does.
+func TestInterruptedReplacementSaysWhichSideRemains(t *testing.T) {
+	t.Parallel()
+	for _, call := range []string{"Connect", "ConnectAll"} {
+		bubble(t, call, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.failAcceptance()
+			w.refuseUnregistrations()
+			ctx, cancel := context.WithTimeout(t.Context(), 145*time.Second)
+			defer cancel()
+			var err error
+			if call == "Connect" {
+				_, err = w.process().Connect(ctx, spec, nil)
+			} else {
+				for result := range w.process().ConnectAll(ctx, []endpoint.Spec{spec}, nil) {
+					err = result.Err
+				}
+			}
+			if !errors.Is(err, context.DeadlineExceeded) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+				t.Fatal("the replacement was not interrupted after the deletion in Azure:", err)
+			}
+			if !strings.Contains(err.Error(), "TiDB Cloud still has its registration") {
+				t.Error("only the registration remains, and the error is:", err)
+			}
+		})
+	}
 }

@@ -1,0 +1,132 @@
+package regression
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// disconnectedHandle connects and disconnects the testbed's endpoint, and waits for an hour. It returns
+// the Endpoint of that connection, and the spec of another team that has the same name in another subnet.
+func (w testbed) disconnectedHandle() (*endpoint.Endpoint, endpoint.Spec) {
+	w.t.Helper()
+	theirs := w.Spec
+	theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+	ep, err := w.Client.Connect(w.t.Context(), w.Spec, nil)
+	check(w.t, err)
+	check(w.t, w.Client.Disconnect(w.t.Context(), w.Spec, nil))
+	time.Sleep(time.Hour)
+	return ep, theirs
+}
+
+// Another team uses the name of a disconnected endpoint in another subnet, and one read of Azure misses
+// that team's endpoint. Unregister on the first team's Endpoint must spare the working connection.
+func TestUnregisterSparesANeighborAfterOneMissedRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, theirs := w.disconnectedHandle()
+		seen := w.connect(theirs)
+		w.missOnce(theirs)
+		if err := ep.Unregister(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if !w.works(seen) {
+			t.Error("Unregister removed the working connection of another subnet")
+		}
+	})
+}
+
+// Another team has just registered an endpoint with the name of a disconnected one, and Azure's reads lag
+// by 90 seconds. Unregister on the first team's Endpoint must spare the new registration.
+func TestUnregisterSparesANeighborWhileAzureLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 90 * time.Second, Steady: true}})
+		ep, theirs := w.disconnectedHandle()
+		theirs.PrivateIPAddress = "10.0.0.9"
+		poller, err := w.Azure.BeginCreatePrivateEndpoint(t.Context(), theirs.EndpointID, privatelink.PrivateEndpointParameters{
+			Location: "eastus2", SubnetID: theirs.SubnetID, Service: w.ServiceID, PrivateIPAddress: theirs.PrivateIPAddress,
+		}, nil)
+		check(t, err)
+		for !poller.Done() {
+			time.Sleep(5 * time.Second)
+			_, err := poller.Poll(t.Context())
+			check(t, err)
+		}
+		group := ep.Snapshot().Connection.NodeGroup
+		registered, err := w.TiDB.CreatePrivateEndpointConnection(t.Context(), group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
+			EndpointID: theirs.EndpointID.String(), PrivateIPAddress: theirs.PrivateIPAddress,
+		}, nil)
+		check(t, err)
+		if err := ep.Unregister(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if time.Sleep(time.Hour); w.stateOf(registered.PrivateEndpointConnectionID) != "ACTIVE" {
+			t.Error("Unregister deleted the registration of another subnet")
+		}
+	})
+}
+
+// Another team uses the name of a disconnected endpoint in another subnet. WaitUntilActive must not
+// report the first team's endpoint as ready, because the client has deleted it.
+func TestWaitUntilActiveRejectsAnEndpointOfAnotherSubnet(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, theirs := w.disconnectedHandle()
+		w.connect(theirs)
+		switch err := ep.WaitUntilActive(t.Context(), nil); {
+		case err == nil:
+			t.Error("the deleted endpoint is reported as ready, with the host name of another subnet's endpoint")
+		case !errors.Is(err, endpoint.ErrMismatch):
+			t.Fatal(err)
+		}
+	})
+}
+
+// Another team creates an endpoint in another subnet with the name of a disconnected one. Accept on the
+// first team's Endpoint must not give that subnet access to the cluster.
+func TestAcceptRejectsAnEndpointOfAnotherSubnet(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, theirs := w.disconnectedHandle()
+		w.createInAzure(theirs, w.ServiceID)
+		switch err := ep.Accept(t.Context(), nil); {
+		case err == nil:
+			t.Error("Accept registered the endpoint of another subnet")
+		case !errors.Is(err, endpoint.ErrMismatch):
+			t.Fatal(err)
+		}
+	})
+}
+
+// An Endpoint is obtained for a registration whose private endpoint is gone, and is unregistered. An hour
+// later another team uses the name in another subnet. A repeated Unregister must spare that connection.
+func TestHandleOfALeftoverSparesANeighborsEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		ep := w.handle(w.Client)
+		check(t, ep.Unregister(t.Context(), nil))
+		time.Sleep(time.Hour)
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		seen := w.connect(theirs)
+		if err := ep.Unregister(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if !w.works(seen) {
+			t.Error("Unregister removed the working connection of another subnet")
+		}
+	})
+}
