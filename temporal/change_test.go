@@ -20,13 +20,13 @@ func TestChangesSupersede(t *testing.T) {
 	again.MaxReplacements = 3
 	remove := change{Remove: []EndpointID{b.EndpointID}}
 	got := changes(nil).with(change{Set: []endpoint.Spec{a, b}}).with(remove).with(change{Set: []endpoint.Spec{again}})
-	remove.Found = []endpoint.Spec{b}
-	want := changes{remove, {Set: []endpoint.Spec{again}}}
+	found := []endpoint.Spec{b}
+	want := changes{remove, {Set: []endpoint.Spec{again}, Order: []string{"S", "SR"}, Found: found}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
 	got = got.with(change{Set: []endpoint.Spec{b}})
-	want = changes{{Set: []endpoint.Spec{again}}, {Set: []endpoint.Spec{b}, Anew: remove.Remove, Found: remove.Found}}
+	want = changes{{Set: []endpoint.Spec{again}}, {Set: []endpoint.Spec{b}, Order: []string{"S", "SRS"}, Anew: remove.Remove, Found: found}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
@@ -85,5 +85,25 @@ func TestTooManyEndpointsAreRefused(t *testing.T) {
 	}
 	if err := e.checkSpecs(nil, []endpoint.Spec{spec("one-more")}); !errors.Is(err, endpoint.ErrInvalidArgument) {
 		t.Errorf("error %v", err)
+	}
+}
+
+// However often the specs of a paused fleet change, its pending changes stop growing, and the last
+// spec is applied.
+func TestChangesStopGrowing(t *testing.T) {
+	t.Parallel()
+	var all changes
+	var last endpoint.Spec
+	for i := range 200 {
+		last = at("a", fmt.Sprint("10.7.0.", 10+i))
+		all = all.with(change{Remove: []EndpointID{last.EndpointID}}).lost().with(change{Set: []endpoint.Spec{last}}).lost()
+	}
+	if flat := all.flat(); len(all) != 1 || len(flat.Found) >= maxSpecs || len(flat.Order[0]) > 5*maxSpecs {
+		t.Errorf("%+v", all)
+	}
+	fleet := new(endpoint.Fleet)
+	all.apply(fleet)
+	if m, _ := fleet.Member(last.EndpointID); m.Next == nil || m.Next.PrivateIPAddress != last.PrivateIPAddress {
+		t.Errorf("%+v", m)
 	}
 }

@@ -168,21 +168,28 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 	if err != nil {
 		return err
 	}
-	e.taken.apply(fleet)
-	if e.Lost { // the changes of the lost step are pending again
-		e.Changes.apply(fleet)
-	}
-	if !e.running && !e.Lost { // the saved fleet shows which deletions have begun
-		fleet.Release(ids...)
-	}
-	released := idSet(ids)
-	for _, m := range fleet.Members() {
-		if m.Removing && released[key(m.Spec.EndpointID)] {
-			return &endpoint.Error{
-				Op: "release endpoint", Resource: m.Spec.EndpointID.String(), Found: "this endpoint is being deleted, so none of the endpoints were released",
-				Remedy: "wait until Members no longer reports it as Removing, then call Release again", Err: endpoint.ErrInvalidArgument,
+	const found = "the deletion of this endpoint may have begun, so none of the endpoints were released"
+	state := e.left()
+	if state.Lost { // the saved fleet does not show what a running or lost step has begun
+		pending := state.Changes.sequences()
+		for _, id := range ids {
+			if m, known := fleet.Member(id); pending[key(id)].mayHaveDeleted(known, m.Removing) {
+				return notReleased(id, found)
 			}
 		}
 	}
+	fleet.Release(ids...) // a Release supersedes the pending changes of its endpoints
+	for _, id := range ids {
+		if _, kept := fleet.Member(id); kept {
+			return notReleased(id, found)
+		}
+	}
 	return nil
+}
+
+func notReleased(id EndpointID, found string) error {
+	return &endpoint.Error{
+		Op: "release endpoint", Resource: id.String(), Found: found,
+		Remedy: "wait until Members reports the endpoint as ready, or its removal has ended, then call Release again", Err: endpoint.ErrInvalidArgument,
+	}
 }

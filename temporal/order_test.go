@@ -1,13 +1,16 @@
 package temporal
 
 import (
-	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/race"
@@ -76,7 +79,9 @@ func TestImpossibleSpecsAreNamed(t *testing.T) {
 	}
 }
 
-// After any sequence of accepted changes and steps, both clouds end up matching the last changes.
+// Every step starts from the fleet that results from making the accepted calls in their order, and
+// saving the fleet before each lost step. Without releases and lost steps, which can leave endpoints
+// behind, both clouds also end up matching the last changes.
 func TestAnySequenceOfChanges(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(60)
@@ -86,12 +91,14 @@ func TestAnySequenceOfChanges(t *testing.T) {
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) { changeAtRandom(t, rand.New(rand.NewPCG(seed, 0))) })
+			for _, rough := range []bool{false, true} {
+				synctest.Test(t, func(t *testing.T) { changeAtRandom(t, rand.New(rand.NewPCG(seed, 0)), rough) })
+			}
 		})
 	}
 }
 
-func changeAtRandom(t *testing.T, r *rand.Rand) {
+func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 	sim := simulator.ForTest(t, nil)
 	cluster := sim.AddCluster(simulator.Cluster{}).ClusterID
 	subnet, err := privatelink.ParseSubnetID(sim.AddVirtualNetwork(simulator.VirtualNetwork{}))
@@ -99,7 +106,6 @@ func changeAtRandom(t *testing.T, r *rand.Rand) {
 		t.Fatal(err)
 	}
 	client, _ := newClients(t, sim)
-	resolve := func(context.Context, string) (*endpoint.Client, error) { return client, nil }
 	wish := func(name string) endpoint.Spec {
 		s := spec(name)
 		s.NodeGroup.Cluster, s.SubnetID, s.EndpointID.SubscriptionID = cluster, subnet, subnet.SubscriptionID
@@ -108,30 +114,80 @@ func changeAtRandom(t *testing.T, r *rand.Rand) {
 		}
 		return s
 	}
-	e, wanted, log := entity{config: Config{Key: "production"}.withDefaults()}, map[string]endpoint.Spec{}, ""
+	d := &drivenFleet{entity: newEntity(Input{}), t: t, worker: client}
+	wanted, log := map[string]endpoint.Spec{}, ""
+	var calls []func(*endpoint.Fleet) // that the saved fleet does not have
 	set := func(specs ...endpoint.Spec) {
-		if e.checkSpecs(nil, specs) != nil {
+		if d.checkSpecs(nil, specs) != nil {
 			return
 		}
-		e.accept(change{Set: specs})
+		d.accept(change{Set: specs})
+		calls = append(calls, func(f *endpoint.Fleet) { d.must(f.Set(specs...)) })
 		for _, s := range specs {
 			wanted[s.EndpointID.Name] = s
 			log += fmt.Sprintf("set %s %s\n", s.EndpointID.Name, s.PrivateIPAddress)
 		}
 	}
 	remove := func(name string) {
-		e.accept(change{Remove: []EndpointID{wish(name).EndpointID}})
+		id := wish(name).EndpointID
+		d.accept(change{Remove: []EndpointID{id}})
+		calls = append(calls, func(f *endpoint.Fleet) { f.Remove(id) })
 		delete(wanted, name)
 		log += "remove " + name + "\n"
 	}
-	step := func() endpoint.FleetStep {
-		out, err := run(t, resolve, stepInput{Fleet: e.Fleet, Changes: e.Changes, Config: e.config})
-		if err != nil || len(out.Refused) > 0 {
-			t.Fatalf("%serror %v, refused %+v", log, err, out.Refused)
+	release := func(name string) {
+		ids := []EndpointID{wish(name).EndpointID}
+		if d.checkRelease(ids) == nil {
+			d.accept(change{Release: ids})
+			calls = append(calls, func(f *endpoint.Fleet) { f.Release(ids...) })
+			log += "release " + name + "\n"
 		}
-		e.Fleet, e.Changes = out.Fleet, nil
-		log += "step\n"
-		return out.Step
+	}
+	compare := func() {
+		want, err := d.Fleet.unpack()
+		d.must(err)
+		for _, call := range calls {
+			call(want)
+		}
+		got, err := d.fleet()
+		d.must(err)
+		if diff := cmp.Diff(intentions(t, want), intentions(t, got)); diff != "" {
+			t.Fatalf("%sthe fleet differs (-in order +merged):\n%s", log, diff)
+		}
+	}
+	step := func() endpoint.FleetStep {
+		compare()
+		next := d.stepOnce()
+		if calls, log = nil, log+"step\n"; len(d.Refused) > 0 {
+			t.Fatalf("%srefused %+v", log, d.Refused)
+		}
+		return next
+	}
+	names := []string{"a", "b", "any"}
+	update := func() {
+		switch name, n := names[r.IntN(3)], r.IntN(6); {
+		case n < 2:
+			set(wish(name))
+		case n == 2:
+			set(wish("a"), wish("b"))
+		case n == 3 && rough:
+			release(name)
+		default:
+			remove(name)
+		}
+	}
+	lose := func() {
+		compare()
+		d.attempt()
+		calls = append(calls, func(f *endpoint.Fleet) {
+			data, err := f.MarshalJSON()
+			d.must(errors.Join(err, f.UnmarshalJSON(data)))
+		})
+		log += "lost step\n"
+		for range r.IntN(3) { // while it runs
+			update()
+		}
+		d.lose()
 	}
 	finish := func() map[string]Member {
 		for n := 0; ; n++ {
@@ -143,7 +199,7 @@ func changeAtRandom(t *testing.T, r *rand.Rand) {
 				time.Sleep(time.Until(next.Next))
 			}
 		}
-		fleet, err := e.fleet()
+		fleet, err := d.fleet()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,20 +209,21 @@ func changeAtRandom(t *testing.T, r *rand.Rand) {
 		}
 		return members
 	}
-	names := []string{"a", "b", "any"}
-	for range 12 {
-		switch name := names[r.IntN(3)]; r.IntN(6) {
-		case 0, 1:
-			set(wish(name))
-		case 2:
-			set(wish("a"), wish("b"))
-		case 3, 4:
-			remove(name)
-		case 5:
+	for range 16 {
+		switch n := r.IntN(6); {
+		case n == 0:
 			if next := step(); !next.Next.IsZero() {
 				time.Sleep(time.Until(next.Next))
 			}
+		case n == 1 && rough:
+			lose()
+		default:
+			update()
 		}
+	}
+	if rough {
+		compare()
+		return
 	}
 	// A changed spec never alters an existing endpoint. The member fails until it is removed and set again.
 	for name, m := range finish() {
@@ -183,5 +240,43 @@ func changeAtRandom(t *testing.T, r *rand.Rand) {
 		if m := members[name]; !m.Ready || m.Error != "" || s.PrivateIPAddress != "" && m.PrivateIPAddress != s.PrivateIPAddress {
 			t.Errorf("%s%s is %+v, want %s", log, name, m, s.PrivateIPAddress)
 		}
+	}
+}
+
+// intentions returns the fields of the saved members that decide what a step creates and deletes.
+func intentions(t *testing.T, fleet *endpoint.Fleet) any {
+	t.Helper()
+	var saved struct {
+		Members []struct{ Spec, Removing, Touched, Next, Owned, TakenBack any }
+	}
+	data, err := fleet.MarshalJSON()
+	if err = errors.Join(err, json.Unmarshal(data, &saved)); err != nil {
+		t.Fatal(err)
+	}
+	return saved.Members
+}
+
+// Somebody else's endpoint has the same name and subnet, but another IP address. Set and Remove
+// arrive before the same step. The spec never matched, so nothing is deleted.
+func TestRemoveOfAPendingSetChecksTheAddress(t *testing.T) {
+	t.Parallel()
+	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				theirs, ours := d.clouds.Spec, d.clouds.Spec
+				theirs.PrivateIPAddress, ours.PrivateIPAddress = "10.0.0.50", "10.0.0.77"
+				_, err := d.clouds.Client.Connect(t.Context(), theirs, nil)
+				d.must(err)
+				d.newWorker(d.clouds.Simulator.Do)
+				if d.setSpec(ours); stepBetween {
+					d.stepOnce()
+				}
+				d.remove()
+				if d.settle(); d.deletions() != 0 {
+					t.Errorf("%d deletions hit somebody else's endpoint", d.deletions())
+				}
+			})
+		})
 	}
 }

@@ -3,6 +3,7 @@ package temporal
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // Release supersedes earlier changes to the same endpoint. A later Remove does not delete the
@@ -189,7 +191,7 @@ func TestReleaseDuringAnAddressChange(t *testing.T) {
 		e.set([]endpoint.Spec{wanted}, Config{})
 		for name, state := range map[string]entity{
 			"running": {State: State{Fleet: e.Fleet}, running: true, taken: e.Changes},
-			"lost":    {State: State{Fleet: e.Fleet, Changes: e.Changes, Lost: true}},
+			"lost":    *newEntity(Input{State: &State{Fleet: e.Fleet, Changes: e.Changes.lost(), Lost: true}}),
 		} {
 			if err := state.checkRelease(ids); !errors.Is(err, endpoint.ErrInvalidArgument) {
 				t.Errorf("Release while the step that deletes is %s: %v", name, err)
@@ -301,4 +303,106 @@ func TestMemoAndAttributesAgree(t *testing.T) {
 		}
 	}, 150*time.Minute)
 	e.runWith(160*time.Minute, Input{Config: Config{Key: "production", SearchAttributes: true}})
+}
+
+// The response to a deletion is an error, so its outcome is unknown, and Set cancels the removal. While
+// the fleet confirms that nothing was deleted, Release is either rejected or takes effect.
+func TestReleaseAfterACanceledRemovalIsRejectedOrTakesEffect(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		d.remove()
+		d.stepOnce()
+		d.setSpec(d.clouds.Spec)
+		d.stepOnce()
+		if d.release() != nil {
+			return
+		}
+		d.settle()
+		fleet, err := d.fleet()
+		if d.must(err); fleet.Len() != 0 {
+			t.Errorf("Release was accepted, but the fleet still manages the endpoint: %v", d.status(time.Time{}))
+		}
+	})
+}
+
+// An endpoint is released to another owner. Then its name is set with another IP address, which does
+// not match, and is removed. The released endpoint is not deleted.
+func TestReleaseThenSetForgetsTheReleasedEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				d.setSpec(d.clouds.Spec)
+				d.settle()
+				if d.must(d.release()); stepBetween {
+					d.settle()
+				}
+				other := d.clouds.Spec
+				other.PrivateIPAddress = "10.0.0.77"
+				d.setSpec(other)
+				d.settle()
+				d.remove()
+				if d.settle(); d.deletions() != 0 {
+					t.Errorf("%d deletions hit the released endpoint", d.deletions())
+				}
+			})
+		})
+	}
+}
+
+// A removal has failed without deleting anything, and Release gives it up. A later Set with another IP
+// address is an ordinary mismatch, so nothing is deleted.
+func TestReleaseThenSetDoesNotReviveARemoval(t *testing.T) {
+	t.Parallel()
+	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				d.setSpec(d.clouds.Spec)
+				d.settle()
+				d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusConflict, Code: "ScopeLocked"}))
+				d.remove()
+				if d.settle(); d.Last.Step.Failed != 1 {
+					t.Fatal("the removal did not fail")
+				}
+				if d.must(d.release()); stepBetween {
+					d.settle()
+				}
+				other := d.clouds.Spec
+				other.PrivateIPAddress = "10.0.0.77"
+				d.setSpec(other)
+				d.settle()
+				time.Sleep(2 * time.Hour) // until the next drift check
+				if d.settle(); d.deletions() != 0 {
+					t.Errorf("%d deletions hit the released endpoint", d.deletions())
+				}
+			})
+		})
+	}
+}
+
+// A Release that was accepted just before a deletion began is reported until it is repeated.
+func TestIgnoredReleaseIsReported(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		d.remove()
+		d.stepOnce()
+		d.accept(change{Release: d.ids})
+		d.settle()
+		if status := d.status(time.Time{}); status.Failed != 1 || !strings.Contains(status.Message, "not released") {
+			t.Errorf("%+v", status)
+		}
+		d.must(d.release())
+		if d.settle(); d.status(time.Time{}).Failed != 0 {
+			t.Errorf("after another Release: %+v", d.status(time.Time{}))
+		}
+	})
 }

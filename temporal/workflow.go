@@ -24,7 +24,7 @@ type State struct {
 	Changes changes `json:",omitempty"`
 	// Last is the result of the last step, without its fleet.
 	Last stepOutput `json:",omitzero"`
-	// Refused are members whose specs no step could set, each with its error.
+	// Refused are members that no step could set or release, each with its error.
 	Refused []Member `json:",omitempty"`
 	// Unknown are endpoints passed to Remove or Release that were not in the fleet.
 	Unknown []EndpointID `json:",omitempty"`
@@ -114,6 +114,9 @@ func newEntity(input Input) *entity {
 	e := &entity{wanted: input.Config, config: input.Config.withDefaults()}
 	if input.State != nil {
 		e.State = *input.State
+	}
+	if e.Lost && len(e.Changes.flat().Order) == 0 { // earlier releases did not record what the step took
+		e.Changes = e.Changes.lost()
 	}
 	return e
 }
@@ -231,7 +234,7 @@ func (e *entity) begin() { e.running, e.taken, e.Changes = true, e.Changes, nil 
 
 // abandon records that the running step ended without a result. The next step applies its changes.
 func (e *entity) abandon() {
-	e.Changes, e.taken, e.Lost = e.taken.join(e.Changes), nil, true
+	e.Changes, e.taken, e.Lost = e.taken.lost().join(e.Changes), nil, true
 }
 
 // finish records the result of the running step.
@@ -317,7 +320,7 @@ func (e *entity) status(next time.Time) Status {
 // of anything.
 func (e *entity) left() State {
 	state := e.State
-	state.Changes, state.Lost = e.taken.join(e.Changes), e.Lost || e.running || len(e.taken) > 0
+	state.Changes, state.Lost = e.taken.lost().join(e.Changes), e.Lost || e.running || len(e.taken) > 0
 	return state
 }
 

@@ -1,0 +1,190 @@
+package temporal
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// apply makes the calls of each endpoint in their order. Refused are the members that the fleet does
+// not release, and those whose last specs it rejects: Set's validator has checked them, but maybe that
+// of another version. Unknown are the endpoints to remove or to release that the fleet does not have.
+func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []EndpointID) {
+	flat, byKey := c.flat(), c.sequences()
+	p := player{fleet: fleet, unknown: map[*sequence]bool{}}
+	for _, k := range slices.Sorted(maps.Keys(byKey)) {
+		p.all = append(p.all, byKey[k])
+	}
+	for slices.ContainsFunc(p.all, func(s *sequence) bool { return strings.Contains(strings.TrimSuffix(s.calls, callLost), callLost) }) {
+		p.repeatLostStep()
+	}
+	p.play(p.all)
+	refused = append(setPossible(fleet, flat.Set), p.kept...)
+	for _, s := range p.all {
+		if p.unknown[s] && !s.withdrawn {
+			unknown = append(unknown, s.id)
+		}
+	}
+	if flat.LookAll {
+		fleet.LookNow()
+	} else if len(flat.Look) > 0 {
+		fleet.LookNow(flat.Look...)
+	}
+	return refused, unknown
+}
+
+// player makes the calls of sequences on a fleet, in batches because each call visits all members.
+type player struct {
+	fleet   *endpoint.Fleet
+	all     []*sequence
+	unknown map[*sequence]bool
+	kept    []Member // in spite of a Release
+}
+
+// repeatLostStep makes the calls that the earliest lost step took, and then saves and loads the fleet.
+// A fleet assumes only for a loaded removal that a lost step may have begun it.
+func (p *player) repeatLostStep() {
+	taken := without(p.all, func(s *sequence) bool { return !strings.Contains(s.calls, callLost) })
+	p.set(p.unopposed(p.play(taken)))
+	for _, s := range taken {
+		for call := ""; call != callLost; {
+			call, _ = s.next()
+		}
+	}
+	if data, err := p.fleet.MarshalJSON(); err == nil { // otherwise the step fails when it saves the fleet
+		_ = p.fleet.UnmarshalJSON(data) // it accepts what MarshalJSON returns
+	}
+}
+
+// play makes the calls up to the next lost step, and returns the sequences that have a last Set left.
+// Those wait, because an earlier spec of another endpoint may need the IP address first.
+func (p *player) play(all []*sequence) (last []*sequence) {
+	for {
+		p.release(starting(all, callRelease))
+		p.remove(starting(all, callRemove))
+		var early []*sequence
+		last = nil
+		for _, s := range starting(all, callSet) {
+			if s.calls == callSet || strings.HasPrefix(s.calls, callSet+callLost) {
+				last = append(last, s)
+			} else {
+				early = append(early, s)
+			}
+		}
+		if len(early) == 0 {
+			return last
+		}
+		ready := p.unopposed(early)
+		if len(ready) == 0 {
+			ready = p.unopposed(slices.Concat(early, last))
+		}
+		if p.set(ready); len(ready) == 0 { // other members keep the IP addresses
+			for _, s := range early {
+				s.next()
+			}
+		}
+	}
+}
+
+// starting returns the sequences that start with a call.
+func starting(all []*sequence, call string) []*sequence {
+	return without(all, func(s *sequence) bool { return !strings.HasPrefix(s.calls, call) })
+}
+
+// take takes a Remove or a Release out of each sequence, and returns the IDs.
+func (p *player) take(all []*sequence) (ids []EndpointID) {
+	for _, s := range all {
+		s.next()
+		_, known := p.fleet.Member(s.id)
+		ids, p.unknown[s] = append(ids, s.id), !known
+	}
+	return ids
+}
+
+func (p *player) remove(all []*sequence) { p.fleet.Remove(p.take(all)...) }
+
+func (p *player) release(all []*sequence) {
+	p.fleet.Release(p.take(all)...)
+	for _, s := range all {
+		// After a later Set, the endpoint is meant to be a member.
+		if m, kept := p.fleet.Member(s.id); kept && len(s.specs) == 0 {
+			p.kept = append(p.kept, refusedMember(m.Spec, notReleased(s.id, "the deletion of this endpoint began before the Release took effect, so it was not released")))
+		}
+	}
+}
+
+func (p *player) set(all []*sequence) {
+	specs := make([]endpoint.Spec, len(all))
+	for i, s := range all {
+		_, specs[i] = s.next()
+	}
+	setPossible(p.fleet, specs) // only an endpoint's last spec is reported
+}
+
+// unopposed returns the sequences whose next specs can be set together, because no other member keeps
+// their IP addresses. Of those that request the same IP address, it prefers the first.
+func (p *player) unopposed(all []*sequence) []*sequence {
+	address := func(spec endpoint.Spec) string {
+		return strings.ToLower(spec.SubnetID.String()) + " " + spec.PrivateIPAddress
+	}
+	holders := map[string]string{}
+	for _, m := range p.fleet.Members() {
+		if m.Next != nil {
+			holders[address(*m.Next)] = key(m.Spec.EndpointID)
+		} else if !m.Removing {
+			holders[address(m.Spec)] = key(m.Spec.EndpointID)
+		}
+	}
+	moves, requested, waiter := map[string]bool{}, map[string]bool{}, map[string]string{}
+	for _, s := range all {
+		switch k, wanted := key(s.id), address(s.specs[0]); {
+		case s.specs[0].PrivateIPAddress == "" || holders[wanted] == k && !requested[wanted]:
+			moves[k], requested[wanted] = true, true
+		case !requested[wanted]:
+			if moves[k], requested[wanted] = true, true; holders[wanted] != "" {
+				waiter[holders[wanted]] = k
+			}
+		}
+	}
+	for holder := range waiter {
+		for ; !moves[holder] && moves[waiter[holder]]; holder = waiter[holder] {
+			delete(moves, waiter[holder])
+		}
+	}
+	return without(all, func(s *sequence) bool { return !moves[key(s.id)] })
+}
+
+// setPossible sets all specs that can be set, and returns the others with their errors.
+func setPossible(fleet *endpoint.Fleet, specs []endpoint.Spec) (refused []Member) {
+	if len(specs) == 0 {
+		return nil
+	}
+	err := fleet.Set(specs...)
+	if err == nil {
+		return nil
+	}
+	if len(specs) == 1 {
+		return []Member{refusedMember(specs[0], err)}
+	}
+	var possible []endpoint.Spec
+	for _, spec := range specs {
+		if err := new(endpoint.Fleet).Check(spec); err != nil {
+			refused = append(refused, refusedMember(spec, err))
+		} else {
+			possible = append(possible, spec)
+		}
+	}
+	if len(refused) > 0 {
+		return append(refused, setPossible(fleet, possible)...)
+	}
+	half := len(specs) / 2
+	return append(setPossible(fleet, specs[:half]), setPossible(fleet, specs[half:])...)
+}
+
+func refusedMember(spec endpoint.Spec, err error) Member {
+	member := Member{EndpointID: spec.EndpointID, NodeGroup: spec.NodeGroup, Spec: spec}
+	member.setError(err)
+	return member
+}

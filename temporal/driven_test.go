@@ -1,0 +1,126 @@
+package temporal
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// drivenFleet is a workflow's state whose steps run the real activity against the simulator.
+type drivenFleet struct {
+	*entity
+	t      *testing.T
+	clouds *endpointtest.Clouds
+	worker *endpoint.Client
+	ids    []EndpointID // of the clouds' spec
+}
+
+func drive(t *testing.T) *drivenFleet {
+	t.Helper()
+	clouds, err := endpointtest.New(nil)
+	d := &drivenFleet{entity: newEntity(Input{}), t: t, clouds: clouds}
+	d.must(err)
+	d.worker, d.ids = clouds.Client, []EndpointID{clouds.Spec.ID()}
+	return d
+}
+
+func (d *drivenFleet) must(err error) {
+	d.t.Helper()
+	if err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+// attempt starts a step and runs its activity, but does not record the result.
+func (d *drivenFleet) attempt() stepOutput {
+	d.t.Helper()
+	d.begin()
+	resolve := func(context.Context, string) (*endpoint.Client, error) { return d.worker, nil }
+	out, err := run(d.t, resolve, stepInput{Fleet: d.Fleet, Changes: d.taken, Resumed: d.Lost})
+	d.must(err)
+	return out
+}
+
+// lose ends the running step without a result, as a pause does after its worker has crashed.
+func (d *drivenFleet) lose() {
+	d.abandon()
+	d.running = false
+}
+
+func (d *drivenFleet) stepOnce() endpoint.FleetStep {
+	d.t.Helper()
+	out := d.attempt()
+	d.finish(out, time.Now())
+	d.running = false
+	return out.Step
+}
+
+func (d *drivenFleet) settle() {
+	d.t.Helper()
+	for range 1000 {
+		step := d.stepOnce()
+		if step.Working == 0 {
+			return
+		}
+		time.Sleep(time.Until(step.Next))
+	}
+	d.t.Fatal("the fleet does not settle")
+}
+
+func (d *drivenFleet) setSpec(spec endpoint.Spec) {
+	d.t.Helper()
+	d.must(d.checkSpecs(nil, []endpoint.Spec{spec}))
+	d.set([]endpoint.Spec{spec}, Config{})
+}
+
+func (d *drivenFleet) remove() { d.accept(change{Remove: d.ids}) }
+
+func (d *drivenFleet) release() error {
+	err := d.checkRelease(d.ids)
+	if err == nil {
+		d.accept(change{Release: d.ids})
+	}
+	return err
+}
+
+// deletions counts the requests that deleted something in either cloud.
+func (d *drivenFleet) deletions() (n int) {
+	for _, entry := range d.clouds.Simulator.Journal().Requests() {
+		if entry.Method == http.MethodDelete && entry.Status < 300 {
+			n++
+		}
+	}
+	return n
+}
+
+// loseDeletion removes the connected endpoint in a step whose result is lost.
+func (d *drivenFleet) loseDeletion() {
+	d.t.Helper()
+	d.remove()
+	d.attempt()
+	d.lose()
+	if d.deletions() != 1 {
+		d.t.Fatal("the lost step did not delete the private endpoint")
+	}
+}
+
+type transportFunc func(*http.Request) (*http.Response, error)
+
+func (f transportFunc) Do(r *http.Request) (*http.Response, error) { return f(r) }
+
+// newWorker replaces the worker by one that has seen nothing yet.
+func (d *drivenFleet) newWorker(transport transportFunc) {
+	d.t.Helper()
+	key := d.clouds.Simulator.Account().APIKey
+	credential, err := tidbcloud.NewCredential(key.Public, string(key.Private))
+	d.must(err)
+	d.worker, err = endpoint.NewClientWithCredentials(d.clouds.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}})
+	d.must(err)
+}

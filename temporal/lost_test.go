@@ -1,0 +1,137 @@
+package temporal
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A lost step deletes the private endpoint, and then Set cancels the removal. The fleet finishes the
+// deletion and creates the endpoint again.
+func TestSetAfterALostRemovalRecreatesTheEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		d.loseDeletion()
+		d.newWorker(d.clouds.Simulator.Do)
+		time.Sleep(5 * time.Minute)
+		d.setSpec(d.clouds.Spec)
+		if d.settle(); d.Last.Step.Ready != 1 {
+			t.Errorf("the endpoint is not ready: %s", d.Last.Message)
+		}
+	})
+}
+
+// A lost step deletes the private endpoint, Set cancels the removal, and reads lag for a minute. The
+// deleted endpoint is not reported as ready.
+func TestSetAfterALostRemovalDistrustsStaleReads(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d, bodies := drive(t), map[string][]byte{}
+		d.newWorker(func(r *http.Request) (*http.Response, error) {
+			response, err := d.clouds.Simulator.Do(r)
+			if err != nil || r.Method != http.MethodGet || response.StatusCode != http.StatusOK || d.deletions() > 0 {
+				return response, err
+			}
+			body, err := io.ReadAll(response.Body)
+			bodies[r.URL.String()], response.Body = body, io.NopCloser(bytes.NewReader(body))
+			return response, err
+		})
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		d.accept(change{LookAll: true})
+		d.settle()
+		d.loseDeletion()
+		until := time.Now().Add(time.Minute)
+		d.newWorker(func(r *http.Request) (*http.Response, error) {
+			if body, ok := bodies[r.URL.String()]; ok && r.Method == http.MethodGet && time.Now().Before(until) {
+				return &http.Response{
+					StatusCode: http.StatusOK, Request: r, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(body)),
+				}, nil
+			}
+			return d.clouds.Simulator.Do(r)
+		})
+		time.Sleep(40 * time.Second)
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		if d.Last.Step.Ready == 1 && time.Now().Before(until) {
+			t.Errorf("the deleted endpoint is reported as ready; Azure has %d private endpoints", len(d.clouds.Simulator.Snapshot().PrivateEndpoints))
+		}
+	})
+}
+
+// A lost step deletes the private endpoint, and then Set cancels the removal. The deletion may have
+// begun, so Release is rejected.
+func TestReleaseAfterALostRemovalAndASetIsRejected(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		d.setSpec(d.clouds.Spec)
+		d.settle()
+		d.loseDeletion()
+		d.setSpec(d.clouds.Spec)
+		if d.release() == nil {
+			time.Sleep(5 * time.Minute)
+			d.settle()
+			now := d.clouds.Simulator.Snapshot()
+			t.Errorf("Release was accepted, and left %d private endpoints and %d registrations", len(now.PrivateEndpoints), len(now.Connections))
+		}
+	})
+}
+
+// Release is part of a step that is lost. Meanwhile the endpoint is set again and removed. The removal
+// deletes it, as it does if the step is not lost.
+func TestRemoveAfterALostReleaseAndASet(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				d.setSpec(d.clouds.Spec)
+				d.settle()
+				d.must(d.release())
+				out := d.attempt()
+				d.setSpec(d.clouds.Spec)
+				if d.remove(); lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+				}
+				d.settle()
+				status := d.status(time.Time{})
+				if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) > 0 && status.Failed == 0 && !slices.Contains(status.Unknown, d.ids[0]) {
+					t.Errorf("the endpoint remains, and the status is %v", status)
+				}
+			})
+		})
+	}
+}
+
+// The first spec names a subnet that does not exist. A lost step creates the endpoint with the corrected
+// spec. Remove deletes that endpoint.
+func TestRemoveAfterALostStepWithACorrectedSpec(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		wrong := d.clouds.Spec
+		wrong.SubnetID.Name = "misspelled"
+		d.setSpec(wrong)
+		d.settle()
+		d.setSpec(d.clouds.Spec)
+		d.attempt()
+		d.lose()
+		if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Fatal("the lost step did not create the endpoint")
+		}
+		d.remove()
+		if d.settle(); len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 0 {
+			t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
+		}
+	})
+}

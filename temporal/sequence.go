@@ -1,0 +1,168 @@
+package temporal
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// The calls of a sequence. Histories store these letters.
+const (
+	callSet     = "S"
+	callRemove  = "R"
+	callRelease = "L"
+	// callLost stands for a step that took the calls before it, and whose result is lost.
+	callLost = "|"
+)
+
+// maxSpecs bounds the specs of a sequence, so that the changes of a paused fleet stop growing.
+const maxSpecs = 6
+
+// sequence is the pending calls for one endpoint, in their order. The last call alone is not enough:
+// what a fleet deletes depends on the specs and removals before it.
+type sequence struct {
+	id        EndpointID
+	calls     string
+	specs     []endpoint.Spec // one for each callSet
+	withdrawn bool            // a Release has superseded a Set
+}
+
+// add appends a call, unless it changes nothing. Only callSet has a spec.
+func (s *sequence) add(call string, spec endpoint.Spec) {
+	repeats := strings.HasSuffix(strings.TrimSuffix(s.calls, callLost), call)
+	switch {
+	case call == callRelease: // the fleet forgets the endpoint
+		s.calls, s.specs, s.withdrawn = call, nil, s.withdrawn || len(s.specs) > 0
+	case call == callSet && repeats && sameEndpoint(s.specs[len(s.specs)-1], spec):
+		s.specs[len(s.specs)-1] = spec
+	case call == callSet:
+		s.calls, s.specs = s.calls+call, append(s.specs, spec)
+	case call == callRemove && (repeats || strings.TrimSuffix(s.calls, callLost) == callRelease):
+	case !strings.HasSuffix(s.calls, call):
+		s.calls += call
+	}
+}
+
+// sameEndpoint reports whether two specs describe the same endpoint, apart from settings such as tags.
+func sameEndpoint(a, b endpoint.Spec) bool {
+	return a.NodeGroup == b.NodeGroup && a.SubnetID.Equal(b.SubnetID) && a.PrivateIPAddress == b.PrivateIPAddress &&
+		a.CustomNetworkInterfaceName == b.CustomNetworkInterfaceName
+}
+
+// next takes the first call out of the sequence.
+func (s *sequence) next() (call string, spec endpoint.Spec) {
+	if call, s.calls = s.calls[:1], s.calls[1:]; call == callSet {
+		spec, s.specs = s.specs[0], s.specs[1:]
+	}
+	return call, spec
+}
+
+// then returns the sequence, which may be nil, followed by a later one. It uses up both.
+func (s *sequence) then(later *sequence) *sequence {
+	if s == nil {
+		return later
+	}
+	for s.withdrawn = s.withdrawn || later.withdrawn; later.calls != ""; {
+		s.add(later.next())
+	}
+	if len(s.specs) <= maxSpecs {
+		return s
+	}
+	// The first specs decide what is removed, and the last ones what is wanted.
+	short := &sequence{id: s.id, withdrawn: s.withdrawn}
+	for s.calls != "" {
+		if call, spec := s.next(); call != callSet || len(short.specs) < maxSpecs/2 || len(s.specs) < maxSpecs/2 {
+			short.add(call, spec)
+		}
+	}
+	return short
+}
+
+// mayHaveDeleted reports whether a lost step may have begun to delete the endpoint. Known and
+// removing describe its member before that step. The sequence may be nil.
+func (s *sequence) mayHaveDeleted(known, removing bool) bool {
+	if s == nil {
+		return removing
+	}
+	taken := s.calls[:strings.LastIndex(s.calls, callLost)+1]
+	if !known || strings.HasPrefix(taken, callRelease) {
+		_, taken, _ = strings.Cut(taken, callSet) // there was no member until then
+		removing = false
+	}
+	return removing || strings.Contains(taken, callRemove)
+}
+
+// sequences returns the sequence of each endpoint by its key.
+func (c changes) sequences() map[string]*sequence {
+	flat, all := c.flat(), map[string]*sequence{}
+	of := func(id EndpointID) *sequence {
+		k := key(id)
+		if all[k] == nil {
+			all[k] = &sequence{id: id}
+		}
+		return all[k]
+	}
+	// Changes without Order have at most a Release, a Remove and a Set, in this order.
+	for _, id := range flat.Release {
+		of(id).calls = callRelease
+	}
+	found := map[string][]endpoint.Spec{}
+	for _, spec := range flat.Found {
+		k := key(spec.EndpointID)
+		found[k] = append(found[k], spec)
+	}
+	for _, id := range slices.Concat(flat.Remove, flat.Anew) {
+		s := of(id)
+		if specs := found[key(id)]; len(specs) > 0 && len(s.specs) == 0 {
+			s.add(callSet, specs[0])
+		}
+		s.add(callRemove, endpoint.Spec{})
+	}
+	for _, spec := range flat.Set {
+		of(spec.EndpointID).add(callSet, spec)
+		k := key(spec.EndpointID)
+		found[k] = append(found[k], spec)
+	}
+	for k := range idSet(flat.Withdrawn) {
+		if s := all[k]; s != nil {
+			s.withdrawn = true
+		}
+	}
+	if len(flat.Order) == len(all) {
+		for i, k := range slices.Sorted(maps.Keys(all)) {
+			if calls := flat.Order[i]; strings.Count(calls, callSet) == len(found[k]) {
+				all[k].calls, all[k].specs = calls, found[k]
+			}
+		}
+	}
+	return all
+}
+
+// store returns the changes with the sequences of their endpoints. No spec is stored twice and Order
+// has no IDs, so that the payload hardly grows without a Set, whose validator checks the size.
+func (c changes) store(all map[string]*sequence) changes {
+	if len(c) == 0 {
+		return c
+	}
+	c = slices.Clone(c)
+	for i := range c {
+		c[i].Order, c[i].Found, c[i].Anew, c[i].Withdrawn = nil, nil, nil, nil
+	}
+	set, _ := c.flat().about()
+	last := &c[len(c)-1]
+	for _, k := range slices.Sorted(maps.Keys(all)) {
+		s := all[k]
+		found := s.specs
+		if set[k] {
+			if found = found[:len(found)-1]; strings.Contains(s.calls, callRemove) {
+				last.Anew = append(last.Anew, s.id)
+			}
+		}
+		if last.Order, last.Found = append(last.Order, s.calls), append(last.Found, found...); s.withdrawn {
+			last.Withdrawn = append(last.Withdrawn, s.id)
+		}
+	}
+	return c
+}
