@@ -17,7 +17,7 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	for _, k := range slices.Sorted(maps.Keys(byKey)) {
 		p.all = append(p.all, byKey[k])
 	}
-	for slices.ContainsFunc(p.all, func(s *sequence) bool { return strings.Contains(strings.TrimSuffix(s.calls, callLost), callLost) }) {
+	for slices.ContainsFunc(p.all, func(s *sequence) bool { return strings.Contains(strings.TrimRight(s.calls, callLost), callLost) }) {
 		p.repeatLostStep()
 	}
 	p.play(p.all)
@@ -46,7 +46,11 @@ type player struct {
 // repeatLostStep makes the calls that the earliest lost step took, and then saves and loads the fleet.
 // A fleet assumes only for a loaded removal that a lost step may have begun it.
 func (p *player) repeatLostStep() {
-	taken := without(p.all, func(s *sequence) bool { return !strings.Contains(s.calls, callLost) })
+	steps := 0
+	for _, s := range p.all {
+		steps = max(steps, strings.Count(s.calls, callLost))
+	}
+	taken := without(p.all, func(s *sequence) bool { return strings.Count(s.calls, callLost) < steps })
 	p.set(p.unopposed(p.play(taken)))
 	for _, s := range taken {
 		for call := ""; call != callLost; {
@@ -124,7 +128,7 @@ func (p *player) set(all []*sequence) {
 }
 
 // unopposed returns the sequences whose next specs can be set together, because no other member keeps
-// their IP addresses. Of those that request the same IP address, it prefers the first.
+// their IP addresses. Of those that request the same IP address, it prefers its holder, then the first.
 func (p *player) unopposed(all []*sequence) []*sequence {
 	address := func(spec endpoint.Spec) string {
 		return strings.ToLower(spec.SubnetID.String()) + " " + spec.PrivateIPAddress
@@ -139,10 +143,12 @@ func (p *player) unopposed(all []*sequence) []*sequence {
 	}
 	moves, requested, waiter := map[string]bool{}, map[string]bool{}, map[string]string{}
 	for _, s := range all {
-		switch k, wanted := key(s.id), address(s.specs[0]); {
-		case s.specs[0].PrivateIPAddress == "" || holders[wanted] == k && !requested[wanted]:
+		if k, wanted := key(s.id), address(s.specs[0]); s.specs[0].PrivateIPAddress == "" || holders[wanted] == k {
 			moves[k], requested[wanted] = true, true
-		case !requested[wanted]:
+		}
+	}
+	for _, s := range all {
+		if k, wanted := key(s.id), address(s.specs[0]); !requested[wanted] {
 			if moves[k], requested[wanted] = true, true; holders[wanted] != "" {
 				waiter[holders[wanted]] = k
 			}

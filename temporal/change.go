@@ -58,9 +58,13 @@ func (c changes) join(others changes) changes {
 
 // lost returns the changes of a step whose result is lost.
 func (c changes) lost() changes {
-	all := c.sequences()
+	all, news := c.sequences(), false
 	for _, s := range all {
+		news = news || !strings.HasSuffix(s.calls, callLost)
 		s.add(callLost, endpoint.Spec{})
+	}
+	if !news { // an earlier lost step took the same calls
+		return c
 	}
 	return c.store(all)
 }

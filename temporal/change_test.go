@@ -98,7 +98,7 @@ func TestChangesStopGrowing(t *testing.T) {
 		last = at("a", fmt.Sprint("10.7.0.", 10+i))
 		all = all.with(change{Remove: []EndpointID{last.EndpointID}}).lost().with(change{Set: []endpoint.Spec{last}}).lost()
 	}
-	if flat := all.flat(); len(all) != 1 || len(flat.Found) >= maxSpecs || len(flat.Order[0]) > 5*maxSpecs {
+	if flat := all.flat(); len(all) != 1 || len(flat.Found) >= maxSpecs || len(flat.Order[0]) > 2*(maxSpecs+1)*(1+maxLost) {
 		t.Errorf("%+v", all)
 	}
 	fleet := new(endpoint.Fleet)

@@ -13,12 +13,17 @@ const (
 	callSet     = "S"
 	callRemove  = "R"
 	callRelease = "L"
-	// callLost stands for a step that took the calls before it, and whose result is lost.
+	// callLost stands for a step that took the calls before it, and whose result is lost. Counted
+	// from the end, these show which calls of different endpoints were in the same step.
 	callLost = "|"
 )
 
-// maxSpecs bounds the specs of a sequence, so that the changes of a paused fleet stop growing.
-const maxSpecs = 6
+// These bound the specs and the consecutive lost steps of a sequence, so that the pending changes stop
+// growing while no step finishes.
+const (
+	maxSpecs = 6
+	maxLost  = 4
+)
 
 // sequence is the pending calls for one endpoint, in their order. The last call alone is not enough:
 // what a fleet deletes depends on the specs and removals before it.
@@ -31,7 +36,7 @@ type sequence struct {
 
 // add appends a call, unless it changes nothing. Only callSet has a spec.
 func (s *sequence) add(call string, spec endpoint.Spec) {
-	repeats := strings.HasSuffix(strings.TrimSuffix(s.calls, callLost), call)
+	repeats := strings.HasSuffix(strings.TrimRight(s.calls, callLost), call)
 	switch {
 	case call == callRelease: // the fleet forgets the endpoint
 		s.calls, s.specs, s.withdrawn = call, nil, s.withdrawn || len(s.specs) > 0
@@ -39,8 +44,8 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)
-	case call == callRemove && (repeats || strings.TrimSuffix(s.calls, callLost) == callRelease):
-	case !strings.HasSuffix(s.calls, call):
+	case call == callRemove && (repeats || strings.TrimRight(s.calls, callLost) == callRelease):
+	case call == callRemove || !strings.HasSuffix(s.calls, strings.Repeat(callLost, maxLost)):
 		s.calls += call
 	}
 }
