@@ -234,6 +234,9 @@ func interfaceIn(response *http.Response) string {
 func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters privatelink.PrivateEndpointParameters) (*runtime.Poller[privatelink.PrivateEndpoint], error) {
 	ctx = pipeline.Once(ctx)
 	if now.ProvisioningState == "" {
+		if r.successorTags != nil {
+			parameters.Tags = r.successorTags
+		}
 		return r.client.azure.BeginCreatePrivateEndpoint(ctx, now.ID, parameters, nil)
 	}
 	parameters.Tags = r.tagsForExisting(ctx)
@@ -326,6 +329,7 @@ func (r *run) lookForRegistration(ctx context.Context) error {
 // beginDelete sends the deletion once. A retry without a read could delete an endpoint that somebody
 // has created since, so the run reads before it retries.
 func (r *run) beginDelete(ctx context.Context) error {
+	r.keepOwnerTags(ctx)
 	now := r.endpoint.Snapshot()
 	if r.Paired.Registration != now.Connection.ID {
 		r.pair(pair(now))

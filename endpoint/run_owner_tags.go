@@ -17,6 +17,24 @@ func (r *run) tagsForExisting(ctx context.Context) map[string]string {
 	return tags
 }
 
+// keepOwnerTags notes the ownership tags of an endpoint that is about to be replaced, so that its
+// successor has the same owner, or none.
+func (r *run) keepOwnerTags(ctx context.Context) {
+	e := r.endpoint
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if ownertag.FromContext(ctx) == "" || !r.goal.keeps || e.snapshot.ProvisioningState == "" {
+		return
+	}
+	r.successorTags = map[string]string{}
+	maps.Copy(r.successorTags, r.tagsForExisting(ctx))
+	for name, value := range e.tags {
+		if ownertag.Reserved(name) {
+			r.successorTags[name] = value
+		}
+	}
+}
+
 // requireOwnerTag returns an error if a named fleet is about to remove an endpoint that it no longer owns.
 func (r *run) requireOwnerTag(ctx context.Context) error {
 	fleet, e := ownertag.FromContext(ctx), r.endpoint

@@ -40,7 +40,8 @@ func Owns(fleet string, tags map[string]string) bool {
 type fleetKey struct{}
 
 // NewContext returns a context in which package endpoint acts for a named fleet. It then writes the
-// reserved tags only when it creates an endpoint, and removes only endpoints that the fleet owns.
+// reserved tags only when it creates an endpoint, keeps those of an endpoint that it replaces, and
+// removes only endpoints that the fleet owns.
 func NewContext(ctx context.Context, fleet string) context.Context {
 	return context.WithValue(ctx, fleetKey{}, fleet)
 }
