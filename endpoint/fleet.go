@@ -132,8 +132,8 @@ func (f *Fleet) Remove(ids ...privatelink.PrivateEndpointID) (removed int) {
 // whose deletion is under way, also as part of a replacement. A member whose removal has failed can be released, so check its Err for
 // what remains. Release returns the number of released members.
 //
-// After a crash, take a step with Resumed before you release a member that is being removed. The saved
-// fleet does not know whether the lost step began the deletion.
+// After a crash, take a step with Resumed before you release a member that is being removed or
+// replaced. The saved fleet does not know whether the lost step began the deletion.
 func (f *Fleet) Release(ids ...privatelink.PrivateEndpointID) (released int) {
 	for _, id := range ids {
 		key := strings.ToLower(id.String())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 )
 
 // claim is the last spec that described a member's endpoint. Setting another spec does not change
@@ -17,6 +18,10 @@ type claim struct {
 	Registration string `json:",omitempty"`
 	// Named means that the node group is known not to be the cluster's default one.
 	Named bool `json:",omitempty"`
+	// Unproven is when the member sent a creation with an unknown outcome; zero once a read has shown the endpoint.
+	Unproven time.Time `json:",omitzero"`
+	// Other is another spec at the same node group that may describe the endpoint, if Spec does not.
+	Other *Spec `json:",omitempty"`
 	// Former contains the member's earlier claims at other node groups, whose registrations must
 	// still be deleted.
 	Former []claim `json:",omitempty"`
@@ -62,6 +67,12 @@ func (m *member) rejectedRemoval() bool {
 	return m.Resting && m.Removing && !m.Cleanup && errors.Is(m.err, ErrMismatch) && !own
 }
 
+// matchesOther reports whether a removal has rejected an endpoint that the claim's other spec describes.
+func (m *member) matchesOther() bool {
+	other := m.Owned.Other
+	return m.Removing && !m.Cleanup && other != nil && errors.Is(m.err, ErrMismatch) && m.situation().verdict(*other).described()
+}
+
 // moved reports whether the member owned an endpoint at another node group than the service's.
 func (m *member) moved(service ServiceSnapshot) bool {
 	return m.Owned.Group != "" && m.Owned.Group != service.NodeGroup.ID
@@ -94,6 +105,14 @@ func (m *member) updateClaim() {
 		} else if m.Owned.Group == group && !m.created {
 			next.Registration = m.Owned.Registration
 		}
+		if earlier := m.Owned; !v.exists {
+			next.Unproven = time.Now()
+			if earlier.Group == group && sameShape(earlier.Spec, m.spec) {
+				next.Unproven, next.Other = cmp.Or(earlier.Unproven, next.Unproven), earlier.Other
+			} else if earlier.Group == group {
+				next.Other = &earlier.Spec // a stale read may have hidden its endpoint
+			}
+		}
 		m.Owned = m.Owned.succeededBy(next)
 	}
 }
@@ -109,7 +128,8 @@ func (m *member) narrowClaim(now situation) {
 	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
 	if replaced && (now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0) {
 		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
-		if owned.CustomNetworkInterfaceName == "" && m.Owned.Registration == "" && m.err != nil {
+		sent := m.Owned.Unproven
+		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() && m.azureRead.Sub(sent) >= m.client.confirmAfter() {
 			m.Owned = claim{Former: m.Owned.Former} // no read has ever shown the endpoint, so its creation had no effect
 		}
 	}

@@ -41,13 +41,17 @@ func (f *fleet) remove(m *member) {
 	if m.Next = nil; m.Removing && (!m.Cleanup || m.Owned.Group == "") {
 		return
 	}
-	spec := m.spec
-	if t := m.TakenBack; m.Owned.Group != "" {
-		spec = m.Owned.Spec
-	} else if t != nil && t.Spec.NodeGroup != spec.NodeGroup {
+	spec, owned := m.spec, m.Owned
+	switch t := m.TakenBack; {
+	case owned.Group != "":
+		spec = owned.Spec
+	case t == nil:
+	case t.Spec.NodeGroup != spec.NodeGroup:
 		spec = t.Spec // that removal is still pending, and the later spec has created nothing
+	case !sameShape(t.Spec, spec):
+		owned.Other = &t.Spec
 	}
-	removal := f.start(spec, standing{Removing: true, Owned: m.Owned}, m)
+	removal := f.start(spec, standing{Removing: true, Owned: owned}, m)
 	removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement or cleanup
 	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
 }
@@ -108,6 +112,10 @@ func (f *fleet) redirect(m *member) bool {
 		f.postpone(spec, standing{Owned: m.Owned}, m)
 	case errors.Is(m.err, errCleanUpFirst):
 		f.cleanUp(standing{Next: &spec, Owned: m.Owned}, m)
+	case m.matchesOther():
+		s := standing{Removing: true, Touched: m.Touched, Next: m.Next, Owned: m.Owned}
+		s.Owned.Spec, s.Owned.Other = *m.Owned.Other, nil
+		f.postpone(s.Owned.Spec, s, m)
 	case m.err != nil || m.Action != ActionNone || !m.Removing:
 		return false
 	default:

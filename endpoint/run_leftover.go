@@ -1,7 +1,9 @@
 package endpoint
 
 import (
+	"cmp"
 	"errors"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -48,6 +50,13 @@ func withNote(err error, note string) error {
 	return &extended
 }
 
+// deletionFailed reports whether an accepted deletion is known to have had no effect. A read that
+// still shows the endpoint may be stale.
+func (r *run) deletionFailed(e EndpointSnapshot) bool {
+	confirmed := r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
+	return confirmed && r.Action == ActionNone || r.failure != nil || r.Failure != nil || e.ProvisioningState == privatelink.ProvisioningStateFailed
+}
+
 // leftovers describes what remains of the endpoint, and reports whether one side is or may be gone
 // while the other remains.
 func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
@@ -83,6 +92,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:
 		return "the private endpoint remains in Azure, and it is unknown whether TiDB Cloud has deleted registration " + connection.ID, true
+	case r.Begun.remove && r.Deleted.remove && !r.deletionFailed(e):
+		return "Azure has accepted the deletion, so the private endpoint may be gone, and " + cmp.Or(registration, "no registration was listed"), true
 	case judge(r.spec, r.service.Snapshot(), e, r.Paired).ready:
 		return "nothing was deleted, and the connection still works", false
 	}

@@ -44,6 +44,8 @@ func (p pairing) outdated(e EndpointSnapshot) bool {
 		return true
 	case p.Registration != e.Connection.ID:
 		return false
+	case p.Gone || status == StatusPending:
+		return p.Gone // a stale read before the acceptance may have shown the interface of a predecessor
 	}
-	return p.Gone || p.Interface != "" && e.NetworkInterfaceID != "" && !strings.EqualFold(p.Interface, e.NetworkInterfaceID)
+	return p.Interface != "" && e.NetworkInterfaceID != "" && !strings.EqualFold(p.Interface, e.NetworkInterfaceID)
 }

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -186,4 +187,35 @@ func TestReleaseKeepsAMemberWhoseTagsChangeDuringAReplacement(t *testing.T) {
 			t.Errorf("Release dropped a half-deleted member, and leaves %q", w.remains())
 		}
 	})
+}
+
+// A step begins to replace a rejected endpoint, and its result is lost. The resumed step sees the
+// deletion in progress, so Release ignores the member and the replacement finishes.
+func TestReleaseKeepsAMemberWhoseReplacementALostStepBegan(t *testing.T) {
+	t.Parallel()
+	for _, downtime := range []time.Duration{0, 5 * time.Minute} {
+		bubble(t, fmt.Sprint("after ", downtime), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			fleet := fleetOf(t, spec)
+			finishSaved(t, w.Client, fleet)
+			check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+			fleet.LookNow()
+			for i := 0; ; i++ {
+				if w.loseStep(fleet); w.deletions() > 0 {
+					break
+				} else if i == 100 {
+					t.Fatal("the replacement does not begin")
+				}
+				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+			}
+			time.Sleep(downtime)
+			w.resume(fleet)
+			if fleet.Release(spec.EndpointID) != 0 {
+				time.Sleep(time.Hour)
+				t.Errorf("Release dropped a half-deleted member, which leaves %d private endpoints and %d registrations", len(w.Simulator.Snapshot().PrivateEndpoints), w.registrations())
+			}
+		})
+	}
 }

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -118,5 +119,46 @@ func TestAuditSparesAnEndpointReplacedDuringTheSecondReads(t *testing.T) {
 				t.Errorf("a working endpoint is called safe to delete in %v: %s, %s", f.SafeToDelete, f.Kind, f.Found)
 			}
 		}
+	})
+}
+
+// Terraform re-creates an unregistered endpoint, and the client registers it while Azure still shows
+// its predecessor. The registration belongs to the new endpoint, whose approval takes four minutes. A
+// later call of the same client must not delete it or report it as unusable.
+func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
+	t.Parallel()
+	recreated := func(t *testing.T) (testbed, privatelink.PrivateEndpoint) {
+		w := newTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 4 * time.Minute}})
+		service := w.activeService(w.Spec)
+		w.createInAzure(w.Spec, service)
+		time.Sleep(10 * time.Minute)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 75 * time.Second, Steady: true}))
+		w.deleteInAzure(w.Spec.EndpointID)
+		return w, w.createInAzure(w.Spec, service)
+	}
+	bubble(t, "an interrupted Connect is repeated", func(t *testing.T) {
+		w, created := recreated(t)
+		client, spec, before := w.process(), w.Spec, w.deletions()
+		spec.MaxReplacements = 1
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if _, err := client.Connect(ctx, spec, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("the first call was not interrupted: %v", err)
+		}
+		ep, err := client.Connect(t.Context(), spec, nil)
+		check(t, err)
+		if n := w.deletions() - before; n != 0 {
+			t.Errorf("Connect sent %d deletions; Terraform's endpoint was kept: %t", n, ep.Snapshot().NetworkInterfaceID == created.NetworkInterfaceID)
+		}
+	})
+	bubble(t, "step by step", func(t *testing.T) {
+		w, _ := recreated(t)
+		service, err := w.process().Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		ep, err := service.Endpoint(t.Context(), w.Spec.EndpointID.String(), nil)
+		check(t, err)
+		check(t, ep.Accept(t.Context(), nil))
+		time.Sleep(time.Minute)
+		check(t, ep.WaitUntilActive(t.Context(), nil))
 	})
 }

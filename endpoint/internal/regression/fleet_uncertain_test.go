@@ -1,0 +1,74 @@
+package regression
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// wantRemoveToDeleteEverything removes the testbed's member and checks that nothing is left.
+func (w testbed) wantRemoveToDeleteEverything(fleet *endpoint.Fleet) {
+	w.t.Helper()
+	if n := len(w.Simulator.Snapshot().PrivateEndpoints); n != 1 {
+		w.t.Fatalf("Azure has %d private endpoints before the removal, want 1", n)
+	}
+	fleet.Remove(w.Spec.EndpointID)
+	finishSaved(w.t, w.Client, fleet)
+	if m, stays := fleet.Member(w.Spec.EndpointID); stays || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+		w.t.Errorf("Remove did not delete the endpoint that the member created: %v", m.Err)
+	}
+}
+
+// The response to a creation is lost, and the spec then gets a subnet that does not exist. That error
+// comes within seconds, while Azure does not show the endpoint yet. Remove still deletes the endpoint.
+func TestQuickErrorKeepsTheClaimOfALostCreation(t *testing.T) {
+	t.Parallel()
+	for _, lag := range []time.Duration{0, time.Minute} {
+		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: lag, Steady: true}))
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindLoseReply}))
+			fleet, changed := fleetOf(t, w.Spec), w.Spec
+			stepOnce(t, w.Client, fleet)
+			changed.SubnetID.Name = "mistyped"
+			check(t, fleet.Set(changed))
+			finishSaved(t, w.Client, fleet)
+			time.Sleep(time.Hour)
+			w.wantRemoveToDeleteEverything(fleet)
+		})
+	}
+}
+
+// Azure has accepted a creation, and the subnet changes. A stale read causes a second creation, which
+// gets a server error. The member reports ErrMismatch, and Remove still deletes its first endpoint.
+func TestFailedSecondCreationKeepsTheMembersClaim(t *testing.T) {
+	t.Parallel()
+	for _, fails := range []bool{false, true} {
+		bubble(t, fmt.Sprint("server error ", fails), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			fleet, changed := fleetOf(t, w.Spec), w.Spec
+			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 30 * time.Second, Steady: true}))
+			stepOnce(t, w.Client, fleet)
+			if fails {
+				check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+			}
+			check(t, fleet.Set(changed))
+			finishSaved(t, w.Client, fleet)
+			time.Sleep(time.Hour)
+			fleet.LookNow()
+			finishSaved(t, w.Client, fleet)
+			if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
+				t.Fatalf("the error is %v, want ErrMismatch", err)
+			}
+			w.wantRemoveToDeleteEverything(fleet)
+		})
+	}
+}

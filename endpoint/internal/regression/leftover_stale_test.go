@@ -1,0 +1,85 @@
+package regression
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// Azure carries out the deletion, but its reads still show the endpoint when Disconnect ends. The
+// error must not say that nothing was deleted, because only the registration remains.
+func TestErrorAfterAnAcceptedDeletionWhileAzureLags(t *testing.T) {
+	t.Parallel()
+	requireTruth := func(w testbed, err error) {
+		w.t.Helper()
+		now := w.Simulator.Snapshot()
+		if err == nil || len(now.PrivateEndpoints) != 0 || len(now.Connections) != 1 {
+			w.t.Fatalf("the removal did not stop halfway: %v", err)
+		}
+		if strings.Contains(err.Error(), "nothing was deleted") || !strings.Contains(err.Error(), now.Connections[0].ID) {
+			w.t.Errorf("only the registration remains, but the error is: %v", err)
+		}
+	}
+	lagging := func(t *testing.T) testbed {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		time.Sleep(10 * time.Minute)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 75 * time.Second, Steady: true}))
+		return w
+	}
+	bubble(t, "the context ends", func(t *testing.T) {
+		w := lagging(t)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		requireTruth(w, w.process().Disconnect(ctx, w.Spec, nil))
+	})
+	bubble(t, "TiDB Cloud goes down", func(t *testing.T) {
+		w, deleted := lagging(t), false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if deleted && strings.Contains(r.URL.Host, "tidbapi") {
+				return answer(r, http.StatusServiceUnavailable, `{"code":14,"message":"unavailable"}`)
+			}
+			deleted = deleted || r.Method == http.MethodDelete
+			return w.Simulator.Do(r)
+		})
+		requireTruth(w, client.Disconnect(t.Context(), w.Spec, nil))
+	})
+}
+
+// activeService waits for the endpoint service of a spec and returns it.
+func (w testbed) activeService(spec endpoint.Spec) privatelink.Service {
+	w.t.Helper()
+	service, err := w.process().Service(w.t.Context(), spec.NodeGroup, nil)
+	check(w.t, err)
+	check(w.t, service.WaitUntilActive(w.t.Context(), nil))
+	id, err := privatelink.ParsePrivateLinkServiceID(service.Snapshot().ResourceID)
+	check(w.t, err)
+	return id
+}
+
+// Azure accepts the deletion of an endpoint that is being replaced, but its reads still show the
+// endpoint when the context ends. The error must not say that nothing was deleted.
+func TestErrorOfAReplacementWhileAzureLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		spec := w.failAcceptance()
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 75 * time.Second, Steady: true}))
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+		defer cancel()
+		_, err := w.process().Connect(ctx, spec, nil)
+		if err == nil || len(w.Simulator.Snapshot().PrivateEndpoints) != 0 {
+			t.Fatalf("the replacement did not stop halfway: %v", err)
+		}
+		if strings.Contains(err.Error(), "nothing was deleted") {
+			t.Errorf("the private endpoint was deleted, but the error is: %v", err)
+		}
+	})
+}
