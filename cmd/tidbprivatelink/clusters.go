@@ -185,3 +185,17 @@ func labelOf(name, id string) string {
 	}
 	return fmt.Sprintf("%s (%s)", name, id)
 }
+
+// nodeGroupID returns the ID of a node group, even if group refers to the cluster's default. It returns
+// "" if that default cannot be read.
+func (s *session) nodeGroupID(ctx context.Context, group endpoint.NodeGroupID) string {
+	if group.ID != "" {
+		return group.ID
+	}
+	for _, g := range s.cluster(ctx, group.Cluster).TidbNodeSetting.TidbNodeGroups {
+		if g.IsDefaultGroup {
+			return g.TidbNodeGroupID
+		}
+	}
+	return ""
+}

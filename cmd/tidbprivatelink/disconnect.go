@@ -68,6 +68,7 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 		listed:  n.endpointNames,
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
+			n.warnOfOverriddenFlags(s, w, args[0])
 			find := n.findDeletionTwice
 			if dryRun {
 				find = n.findDeletion

@@ -17,7 +17,8 @@ import (
 type deletion struct {
 	// spec has no endpoint ID if the argument is a name that matches nothing in the selected scope.
 	spec endpoint.Spec
-	// inDoubt means that the selected resource group or subscription has no endpoint with this name, but another does.
+	// inDoubt means that the selected resource group or subscription has no endpoint with this name, but another does,
+	// or that another node group has a registration for it.
 	inDoubt  bool
 	warnings []string
 }
@@ -43,7 +44,10 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	var unnamed *unnamedError
 	switch {
 	case errors.As(err, &unnamed):
-		return n.searchDeletion(ctx, s, w, id)
+		if d, err = n.searchDeletion(ctx, s, w, id); err == nil && d.spec.EndpointID.Name == "" {
+			s.reportOtherNodeGroups(ctx, &d, id, true)
+		}
+		return d, err
 	case err != nil:
 		return d, err
 	}
@@ -60,6 +64,9 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 		source = "Azure" // the cluster may have been deleted, which Disconnect handles
 		found, d.warnings, err = s.leftoversNamed(ctx, id)
 	}
+	if err == nil {
+		s.reportOtherNodeGroups(ctx, &d, id, nameAlone(text))
+	}
 	if err != nil || len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
 		return d, err
 	}
@@ -75,7 +82,7 @@ func (n names) reportElsewhere(d *deletion, id privatelink.PrivateEndpointID, by
 		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm that you meant this resource group"
 		return elsewhere
 	}
-	d.inDoubt, d.warnings = byName, append(d.warnings, elsewhere.Found+"; "+elsewhere.Remedy)
+	d.inDoubt, d.warnings = d.inDoubt || byName, append(d.warnings, elsewhere.Found+"; "+elsewhere.Remedy)
 	return nil
 }
 

@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -262,5 +265,19 @@ func FuzzParseFleet(f *testing.F) {
 		if again, err := parseFleet(bytes.NewReader(encoded)); err != nil || len(again.Endpoints) != len(fleet.Endpoints) {
 			t.Errorf("the fleet does not survive encoding as JSON: %v\n%s", err, encoded)
 		}
+	})
+}
+
+// The manual invites the reader to run its first fleet file with --simulator, without the cluster,
+// subscription and resource group. Both entries must connect.
+func TestFleetExampleOfTheManualWorksInTheSimulator(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		page, err := os.ReadFile(filepath.Join(sourceFolder, "..", "..", "docs", "fleet-file.md"))
+		if err != nil {
+			f.Fatal(err)
+		}
+		_, file, _ := strings.Cut(string(page), "```yaml\n")
+		file, _, _ = strings.Cut(file, "```")
+		f.fleet(exitDone, regexp.MustCompile(`(?m)^  (cluster|subscription|resourceGroup):.*\n`).ReplaceAllString(file, ""), "-q")
 	})
 }

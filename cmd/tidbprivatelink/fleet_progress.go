@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -12,6 +13,8 @@ type tally struct {
 	total, done, failed int
 	goal                string   // the state of an endpoint that is done
 	otherTags           []string // names of the endpoints whose tags differ from their spec
+	// created and deleted contain the lowercase IDs of the endpoints for which the step has started.
+	created, deleted map[string]bool
 }
 
 func (t tally) String() string {
@@ -29,7 +32,7 @@ const tallyTime = time.Minute
 func (p *progress) count(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total, goal: goal}
+	p.fleet = &tally{total: total, goal: goal, created: map[string]bool{}, deleted: map[string]bool{}}
 	if !p.quiet {
 		p.spin()
 	}
@@ -46,12 +49,17 @@ func (p *progress) counted(succeeded bool) {
 	}
 }
 
-// countEvent records the endpoints whose tags differ and were not updated.
+// countEvent records the events that the fleet may have to warn about.
 func (p *progress) countEvent(e endpoint.Event) {
-	if e.Step == endpoint.StepTags && e.State == "different" {
-		p.mu.Lock()
-		defer p.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case e.Step == endpoint.StepTags && e.State == "different":
 		p.fleet.otherTags = append(p.fleet.otherTags, lastSegment(e.Resource))
+	case e.Step == endpoint.StepCreate && e.State == "creating":
+		p.fleet.created[strings.ToLower(e.Resource)] = true
+	case e.Step == endpoint.StepDelete:
+		p.fleet.deleted[strings.ToLower(e.Resource)] = true
 	}
 }
 

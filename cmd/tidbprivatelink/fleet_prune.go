@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -36,20 +36,6 @@ func (r *fleetRun) viewDeletion(t prune.Target, err error) deletionView {
 
 func whereTarget(t prune.Target) location {
 	return location{text: fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), name: t.Spec.EndpointID.Name}
-}
-
-// warnOfOtherFleets warns of listed endpoints that another fleet can prune at any time.
-func (r *fleetRun) warnOfOtherFleets() {
-	byFleet := map[string][]string{}
-	for _, m := range r.members {
-		if m.OtherFleet != "" {
-			byFleet[m.OtherFleet] = append(byFleet[m.OtherFleet], m.Spec.EndpointID.Name)
-		}
-	}
-	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
-		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other),
-			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", ownertag.Fleet, r.file.Name))
-	}
 }
 
 // planDeletions finds what --prune or --delete would delete, and warns of what it would leave.
@@ -91,8 +77,9 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 	}
 	warnOf(r.deletions.Adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
 	warnOf(r.deletions.Missing, "listed in the file but not found in Azure", "if such an endpoint was created in the last two minutes, wait and run the command again")
-	for _, id := range r.deletions.Orphans {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration", id))
+	for _, orphan := range r.deletions.Orphans {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration with disconnect --cluster %s --node-group %s",
+			orphan.PrivateEndpointID, orphan.NodeGroup.Cluster, orphan.NodeGroup.ID))
 	}
 	for _, subscription := range r.deletions.Unsearched {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))
@@ -156,6 +143,15 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 // errNotPruned keeps an old endpoint working if the entry that replaces it has failed.
 var errNotPruned = errors.New("not deleted, because a listed endpoint could not be connected; fix that endpoint and run the command again")
 
+// waitForCurrentTags waits until Azure's reads show every handover that preceded the run, so that the
+// check before each deletion sees it.
+func (r *fleetRun) waitForCurrentTags(ctx context.Context) {
+	if wait := r.session.real(confirmAfter) - time.Since(r.started); wait > 0 {
+		r.session.progress.say("confirm", "waiting up to 2 minutes before deleting, to rule out stale reads of the ownership tags")
+		_ = pipeline.Sleep(ctx, wait) // if the context has ended, every deletion is skipped with its error
+	}
+}
+
 // delete deletes the targets, unless skip is set.
 func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblems) []deletionView {
 	if !r.options.deletes() {
@@ -165,10 +161,19 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 	if len(targets) == 0 {
 		return views
 	}
-	for i := range targets {
-		if skip && targets[i].Err == nil {
-			targets[i].Err = errNotPruned
+	groups := map[endpoint.NodeGroupID]string{} // for the advice after an interruption, when nothing can be read
+	for i, target := range targets {
+		if target.Err != nil {
+			continue
 		}
+		if group := target.Spec.NodeGroup; skip {
+			targets[i].Err = errNotPruned
+		} else if _, known := groups[group]; !known {
+			groups[group] = r.session.nodeGroupID(ctx, group)
+		}
+	}
+	if !skip && r.deletions.Deletions() > 0 {
+		r.waitForCurrentTags(ctx)
 	}
 	r.session.progress.count(len(targets), "deleted")
 	defer r.session.progress.total()
@@ -188,8 +193,8 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
 			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}
-			if spec.NodeGroup.ID != "" {
-				line = append(line, "--node-group", spec.NodeGroup.ID)
+			if id := groups[spec.NodeGroup]; id != "" {
+				line = append(line, "--node-group", id)
 			}
 			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s was interrupted, so the endpoint's registration may remain; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
 		}

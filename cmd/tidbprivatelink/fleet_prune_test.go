@@ -208,7 +208,7 @@ func TestFleetReportsAnInterruptedDeletion(t *testing.T) {
 	testFleet(t, func(f fleetTest) {
 		f.fleet(exitDone, shop("a", "b"), "")
 		ctx, cancel := context.WithCancelCause(f.Context())
-		time.AfterFunc(2*time.Second, func() { cancel(errInterrupted) })
+		time.AfterFunc(confirmAfter+2*time.Second, func() { cancel(errInterrupted) })
 		r := call(ctx, nil, shop("a"), "fleet", "-f", "-", "--prune", "--yes", "--simulator="+f.state)
 		_, command, found := strings.Cut(r.log, "to finish the deletion, run: "+name)
 		if r.code != exitInterrupted || !found {
@@ -373,7 +373,7 @@ func TestInterruptedPruningDoesNotAdviseDeletingAnotherFleetsEndpoint(t *testing
 		f.check(f.sim.InjectFault(simulator.Fault{
 			Method: http.MethodDelete, Path: "privateEndpoints/slow", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, Times: -1,
 		}))
-		ctx, cancel := context.WithTimeout(t.Context(), 150*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), confirmAfter+150*time.Second)
 		defer cancel()
 		d, err := r.apply(ctx)
 		if err == nil || ctx.Err() == nil {
@@ -389,6 +389,60 @@ func TestInterruptedPruningDoesNotAdviseDeletingAnotherFleetsEndpoint(t *testing
 			if strings.Contains(warning, "disconnect "+id.String()) {
 				t.Errorf("the command advises deleting the other fleet's endpoint: %s", warning)
 			}
+		}
+	})
+}
+
+// Pruning is interrupted on a machine whose profile selects another node group. The command that fleet
+// prints must still finish the deletion on that machine.
+func TestAdviceAfterInterruptedPruningOverridesTheDefaultNodeGroup(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		other := f.secondNodeGroup()
+		f.applyFleet(shop("b"))
+		id := f.onlyID("b")
+		f.s.defaults.nodeGroup = other
+		r := f.planFleet(shop("a"))
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodDelete, Path: "privateEndpointConnections/*", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, Times: -1,
+		}))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go func() {
+			for ctx.Err() == nil && len(f.inAzure("b")) > 0 {
+				time.Sleep(time.Second)
+			}
+			cancel()
+		}()
+		d, err := r.apply(ctx)
+		_, command, found := strings.Cut(strings.Join(d.warnings, "\n"), "to finish the deletion, run: ")
+		if err == nil || !found {
+			t.Fatalf("got %v and warnings %q, want an interrupted deletion", err, d.warnings)
+		}
+		f.sim.ClearFaults()
+		time.Sleep(time.Hour)
+		n := names{cluster: f.s.defaults.cluster}
+		if _, rest, found := strings.Cut(command, "--node-group "); found {
+			n.nodeGroup = strings.Fields(rest)[0]
+		}
+		_, err = f.disconnect(n, id.String())
+		if f.check(err); f.hasRegistration("b") {
+			t.Errorf("the registration remains after %s", command)
+		}
+	})
+}
+
+// The only entry of a second cluster is removed, and its deletion stops after the Azure side. The manual says
+// that later runs with --prune warn about the registration.
+func TestPruningWarnsOfARegistrationAtAClusterThatLeftTheFile(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.applyFleet(shop("a", "b\n  cluster: '"+second+"'"))
+		f.deleteInAzure(f.onlyID("b"))
+		time.Sleep(time.Hour)
+		d, err := f.planFleet(shop("a")).apply(t.Context())
+		f.check(err)
+		if len(d.warnings) != 1 || !strings.Contains(d.warnings[0], "--cluster "+second+" --node-group ") {
+			t.Errorf("got warnings %q, want one with the registration's cluster and node group", d.warnings)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
@@ -17,6 +18,7 @@ type fleetRun struct {
 	session *session
 	file    *fleetFile
 	options fleetOptions
+	started time.Time
 
 	owner     prune.Fleet
 	members   []prune.Member // the entries to connect; none with --delete
@@ -33,7 +35,7 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 	if err := errors.Join(file.checkFlags(o.names, o.wish), err); err != nil {
 		return nil, err
 	}
-	r := &fleetRun{app: a, session: s, file: file, options: o, owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
+	r := &fleetRun{app: a, session: s, file: file, options: o, started: time.Now(), owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
 	switch {
 	case o.delete:
 	case file.Name == "" && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }):
@@ -174,6 +176,8 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 	if differing := s.progress.fleet.otherTags; len(differing) > 0 {
 		r.warn(differing, "the tags in Azure differ from the tags in the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
 	}
+	r.warnOfLostOwners(ctx, errs)
+	r.warnOfUnowned(ctx, errs)
 	return snapshots, errs
 }
 

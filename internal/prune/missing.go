@@ -55,10 +55,10 @@ func lasting(state tidbcloud.EndpointState) bool {
 
 // missing returns the endpoints of the specs that are neither orphans nor in Azure. It reads those
 // that the lists omitted, and adds them to found if they exist.
-func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found inventory, orphans []privatelink.PrivateEndpointID) (ids []privatelink.PrivateEndpointID, err error) {
+func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found inventory, orphans []orphan) (ids []privatelink.PrivateEndpointID, err error) {
 	reported := map[string]bool{}
-	for _, id := range orphans {
-		reported[key(id)] = true
+	for _, o := range orphans {
+		reported[key(o.PrivateEndpointID)] = true
 	}
 	for _, spec := range specs {
 		id := spec.ID()

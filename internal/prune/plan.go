@@ -56,12 +56,17 @@ type Plan struct {
 	// Missing are the listed endpoints that DeleteListed finds in neither cloud. Azure may not show an
 	// endpoint that was created a moment ago.
 	Missing []privatelink.PrivateEndpointID
-	// Orphans are registered with a cluster in scope, but do not exist in Azure or now connect to another
-	// service. An interrupted deletion leaves such a registration, and the tags that would prove its
-	// ownership are gone.
-	Orphans []privatelink.PrivateEndpointID
+	// Orphans are the orphaned registrations of the clusters and resource groups in scope.
+	Orphans []orphan
 	// Unsearched are the subscriptions that a cluster in scope uses but the caller cannot list entirely.
 	Unsearched []string
+}
+
+// orphan is a registered endpoint that does not exist in Azure or now connects to another service. An
+// interrupted deletion leaves such a registration, and the tags that would prove its ownership are gone.
+type orphan struct {
+	privatelink.PrivateEndpointID
+	NodeGroup endpoint.NodeGroupID
 }
 
 // Deletions returns the number of targets that would be deleted.
@@ -91,6 +96,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 			groups[g] = required
 		}
 	}
+	ownGroups := maps.Clone(groups)
 	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
 	if err != nil {
 		return Plan{}, err
@@ -111,14 +117,16 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	addresses, services := map[string]string{}, services{}
 	for _, r := range registrations {
 		id, orphaned := key(r.id), false
-		if inScope(r.ClusterID) {
-			if orphaned, err = f.orphaned(ctx, r, found, services); err != nil {
+		// A cluster leaves the scope with its last entry, but the resource group often stays.
+		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) {
+			orphaned, err = f.orphaned(ctx, r, found, services)
+			if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
 				return Plan{}, err
 			}
 		}
-		// A listed endpoint that is missing is about to be re-created.
-		if _, reused := found[id]; orphaned && (reused || scope.DeleteListed || !listed[id]) {
-			plan.Orphans = append(plan.Orphans, r.id)
+		// A listed endpoint that is missing is about to be re-created, but only at a cluster of the file.
+		if _, reused := found[id]; orphaned && (reused || scope.DeleteListed || !listed[id] || !clusters[r.ClusterID]) {
+			plan.Orphans = append(plan.Orphans, orphan{r.id, endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}})
 		}
 		if !orphaned {
 			addresses[id] = r.PrivateIPAddress

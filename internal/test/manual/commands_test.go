@@ -56,8 +56,8 @@ var prerequisites = map[string]string{
 		`"properties":{"subnet":{"id":"SUBNET_ID"},"manualPrivateLinkServiceConnections":[{"name":"tidb","properties":{"privateLinkServiceId":"SERVICE_ID"}}]}}}' && ` +
 		`curl -fsS "$PRIVATELINKSIM_URL/_sim/clock/advance" -d '{"duration":"2m"}'`,
 	"docs/move-subnet.md": connectOrders + ` && curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"new-vnet","addressPrefix":"10.1.0.0/16"}'`,
-	"docs/fleet-file.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"orders-vnet"}' && ` +
-		`curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"billing-vnet"}'`,
+	"docs/fleet-file.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"orders-vnet","addressPrefix":"10.1.0.0/16"}' && ` +
+		`curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"billing-vnet","addressPrefix":"10.2.0.0/16"}'`,
 }
 
 // skipped returns the key of notRun that matches a command, or "".

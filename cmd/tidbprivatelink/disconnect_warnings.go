@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// warnOfOverriddenFlags warns if the resource ID in text contradicts a flag. It prints the warning at
+// once, so that the user sees it before the prompt.
+func (n names) warnOfOverriddenFlags(s *session, w wish, text string) {
+	if nameAlone(text) || strings.Count(typedID(w.subnet), "/") == 1 { // the flags locate VNET/SUBNET
+		return
+	}
+	id, err := n.endpointID(s.defaults, privatelink.SubnetID{}, text)
+	if err != nil {
+		return // the search reports it
+	}
+	for _, flag := range []struct{ name, given, inID string }{
+		{"subscription", n.subscription, id.SubscriptionID},
+		{"resource-group", n.resourceGroup, id.ResourceGroupName},
+	} {
+		if flag.given != "" && !strings.EqualFold(flag.given, flag.inID) {
+			s.warn(fmt.Sprintf("--%s %s is ignored because the endpoint's resource ID specifies %s; to select the endpoint with the flag, pass its name instead", flag.name, quoted(flag.given), flag.inID))
+		}
+	}
+}
+
+// reportOtherNodeGroups adds a warning to d for each registration of id, or with byName of its name,
+// at a node group of the cluster other than the selected one.
+func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id privatelink.PrivateEndpointID, byName bool) {
+	cluster, selected := d.spec.NodeGroup.Cluster, s.nodeGroupID(ctx, d.spec.NodeGroup)
+	for _, group := range s.cluster(ctx, cluster).TidbNodeSetting.TidbNodeGroups {
+		other := group.TidbNodeGroupID
+		if other == selected {
+			continue
+		}
+		for pager := s.tidb.NewListPrivateEndpointConnectionsPager(cluster, other, nil); pager.More(); {
+			page, err := pager.NextPage(ctx)
+			if err != nil {
+				if !errors.Is(err, endpoint.ErrNotFound) {
+					d.warnings = append(d.warnings, fmt.Sprintf("node group %s could not be searched (error code %s); if the endpoint is registered there, pass --node-group %[1]s", other, errorCode(err)))
+				}
+				break
+			}
+			for _, c := range page.PrivateEndpointConnections {
+				if strings.EqualFold(c.EndpointID, id.String()) || byName && strings.EqualFold(lastSegment(c.EndpointID), id.Name) {
+					d.inDoubt = true
+					d.warnings = append(d.warnings, fmt.Sprintf("%s is registered at another node group of the cluster; to delete it, pass that resource ID with --node-group %s", c.EndpointID, other))
+				}
+			}
+		}
+	}
+}

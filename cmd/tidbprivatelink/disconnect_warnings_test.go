@@ -1,0 +1,42 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// Only the registration of an endpoint remains, at the cluster's second node group. The user passes
+// the endpoint and its cluster to disconnect. The command must point to the registration.
+func TestDisconnectReportsARegistrationAtAnotherNodeGroup(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		other := f.secondNodeGroup()
+		id := f.connect(names{nodeGroup: other}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		for _, f.s.defaults = range []defaults{f.s.defaults, {cluster: f.s.defaults.cluster}} {
+			for _, argument := range []string{id, "orders"} {
+				warnings, err := f.disconnect(names{}, argument)
+				if f.check(err); !strings.Contains(strings.Join(warnings, "\n"), "with --node-group "+other) || !f.hasRegistration("orders") {
+					t.Errorf("disconnect %s: got warnings %q, want the registration kept and its node group named", argument, warnings)
+				}
+			}
+		}
+	})
+}
+
+func TestDisconnectByIDWarnsOfAContradictingFlag(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		id := f.connect(names{resourceGroup: "apps"}, "orders")
+		for flags, warns := range map[string]bool{
+			"--resource-group network": true, "--subscription " + guidA: true,
+			"--resource-group APPS": false, "--resource-group network --subnet vnet/default": false,
+		} {
+			r := f.run("disconnect " + id + " --yes " + flags)
+			if r.code != exitDone || !strings.Contains(r.out, id) || strings.Contains(r.log, "is ignored") != warns {
+				t.Errorf("%s: got %+v, want a warning: %t", flags, r, warns)
+			}
+		}
+	})
+}

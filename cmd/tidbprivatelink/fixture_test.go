@@ -1,0 +1,67 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/icholy/digest"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// secondNodeGroup adds a node group to the default cluster, waits until it is ready, and returns its ID.
+func (f *fixture) secondNodeGroup() string {
+	f.t.Helper()
+	key := f.sim.Account().APIKey
+	signed := http.Client{Transport: &digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}}
+	response, err := signed.Post("https://dedicated.tidbapi.com/v1beta1/clusters/"+f.s.defaults.cluster+"/tidbNodeGroups",
+		"application/json", strings.NewReader(`{"displayName":"reports","nodeCount":1}`))
+	f.check(err)
+	var group struct{ TidbNodeGroupID string }
+	f.check(json.NewDecoder(response.Body).Decode(&group))
+	f.check(response.Body.Close())
+	time.Sleep(time.Hour)
+	return group.TidbNodeGroupID
+}
+
+// onlyID returns the ID of the only private endpoint with a name.
+func (f *fixture) onlyID(name string) privatelink.PrivateEndpointID {
+	f.t.Helper()
+	ids := f.inAzure(name)
+	if len(ids) != 1 {
+		f.t.Fatalf("got endpoints %q, want one named %s", ids, name)
+	}
+	id, err := privatelink.ParsePrivateEndpointID(ids[0])
+	f.check(err)
+	return id
+}
+
+// setTags sets tags on a private endpoint, as somebody else would in Azure.
+func (f *fixture) setTags(name string, tags map[string]string) {
+	f.t.Helper()
+	poller, err := f.s.azure.BeginUpdatePrivateEndpointTags(f.t.Context(), f.onlyID(name), tags, nil)
+	f.check(err)
+	_, err = poller.PollUntilDone(f.t.Context(), nil)
+	f.check(err)
+}
+
+// deleteInAzure deletes a private endpoint and leaves its registration.
+func (f *fixture) deleteInAzure(id privatelink.PrivateEndpointID) {
+	f.t.Helper()
+	poller, err := f.s.azure.BeginDeletePrivateEndpoint(f.t.Context(), id, nil)
+	f.check(err)
+	_, err = poller.PollUntilDone(f.t.Context(), nil)
+	f.check(err)
+}
+
+// hasRegistration reports whether TiDB Cloud lists an endpoint with the name.
+func (f *fixture) hasRegistration(name string) bool {
+	for _, c := range f.sim.Snapshot().Connections {
+		if lastSegment(c.EndpointID) == name {
+			return true
+		}
+	}
+	return false
+}

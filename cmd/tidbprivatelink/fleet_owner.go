@@ -1,0 +1,84 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+)
+
+// warnOfOtherFleets warns of listed endpoints that another fleet can prune at any time.
+func (r *fleetRun) warnOfOtherFleets() {
+	byFleet := map[string][]string{}
+	for _, m := range r.members {
+		if m.OtherFleet != "" {
+			byFleet[m.OtherFleet] = append(byFleet[m.OtherFleet], m.Spec.EndpointID.Name)
+		}
+	}
+	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
+		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other),
+			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", ownertag.Fleet, r.file.Name))
+	}
+}
+
+// warnOfLostOwners warns of other fleets' endpoints whose replacement may have stopped halfway. The tags
+// disappear with the private endpoint, so another run cannot read them. errs are the members' results.
+func (r *fleetRun) warnOfLostOwners(ctx context.Context, errs []error) {
+	byTags := map[[2]string][]string{}
+	for i, m := range r.members {
+		deleted := r.session.progress.fleet.deleted[strings.ToLower(m.Spec.EndpointID.String())]
+		if errs[i] != nil && m.OtherFleet != "" && m.Spec.MaxReplacements > 0 && (deleted || ctx.Err() != nil) {
+			tags := [2]string{m.OtherFleet, ownertag.Value(m.Spec.Tags, ownertag.Cluster)}
+			byTags[tags] = append(byTags[tags], m.Spec.EndpointID.Name)
+		}
+	}
+	for _, tags := range slices.SortedFunc(maps.Keys(byTags), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		r.warn(byTags[tags], fmt.Sprintf("owned by fleet %q, but the ownership tags may have been deleted with the old endpoint", tags[0]),
+			"apply that fleet's file before you run this command again, or "+setOwnerTags(tags[0], tags[1])+" afterward")
+	}
+}
+
+// warnOfUnowned warns of the endpoints that a named fleet has created without ownership tags, which
+// happens when it re-creates an adopted endpoint. errs are the members' results.
+func (r *fleetRun) warnOfUnowned(ctx context.Context, errs []error) {
+	if r.file.Name == "" {
+		return
+	}
+	s, groups, byCluster := r.session, map[string]groupListing{}, map[string][]string{}
+	for i, m := range r.members {
+		id := m.Spec.EndpointID
+		if !s.progress.fleet.created[strings.ToLower(id.String())] {
+			continue
+		}
+		group := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
+		if _, read := groups[group]; !read {
+			groups[group] = s.listGroup(ctx, id)
+		}
+		// A replacement gets the ownership tags of its predecessor, so the spec is only a fallback.
+		tags := m.Spec.Tags
+		if groups[group].err == nil {
+			azure, err := s.completed(ctx, id, groups[group].endpoints[strings.ToLower(id.Name)], false)
+			if azure.ProvisioningState != "" {
+				tags = azure.Tags
+			} else if err == nil && errs[i] != nil {
+				continue // the creation failed
+			}
+		}
+		if ownertag.Value(tags, ownertag.Fleet) == "" {
+			cluster := strings.TrimSuffix(m.Spec.NodeGroup.Cluster+"/"+m.Spec.NodeGroup.ID, "/")
+			byCluster[cluster] = append(byCluster[cluster], id.Name)
+		}
+	}
+	for _, cluster := range slices.Sorted(maps.Keys(byCluster)) {
+		r.warn(byCluster[cluster], "adopted and then repaired or re-created without ownership tags, so --prune and --delete will not delete such an endpoint",
+			"to add it to this fleet, "+setOwnerTags(r.file.Name, cluster))
+	}
+}
+
+// setOwnerTags returns the advice for handing an endpoint over to a fleet.
+func setOwnerTags(fleet, cluster string) string {
+	return fmt.Sprintf("set the tags %s and %s in Azure", quoted(ownertag.Fleet+"="+fleet), quoted(ownertag.Cluster+"="+cluster))
+}

@@ -1,0 +1,115 @@
+package main
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// The user hands an endpoint over to another fleet, and prunes the old fleet 30 seconds later.
+// Azure's reads lag by a minute. The endpoint must be kept.
+func TestPruningKeepsAnEndpointThatWasJustHandedOver(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "given"))
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: time.Minute, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		_, err := f.s.azure.BeginUpdatePrivateEndpointTags(t.Context(), f.onlyID("given"), map[string]string{ownertag.Fleet: "billing"}, nil)
+		f.check(err)
+		time.Sleep(30 * time.Second)
+		_, err = f.planFleet(shop("a")).apply(t.Context())
+		f.refusal(err)
+		if time.Sleep(time.Hour); len(f.inAzure("given")) == 0 {
+			t.Error("the fleet deleted an endpoint that had been handed over before the command started")
+		}
+	})
+}
+
+// An endpoint is handed over to another fleet after the plan was made, and the run then replaces it.
+// The replacement must not return to the first fleet, whose next pruning would delete it.
+func TestReplacementDoesNotUndoAHandover(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("a", "given\n  maxReplacements: 1")
+		f.applyFleet(file)
+		f.check(f.sim.RejectConnection(f.onlyID("given").String(), "by mistake"))
+		time.Sleep(time.Hour)
+		r := f.planFleet(file)
+		f.setTags("given", map[string]string{ownertag.Fleet: "billing", ownertag.Cluster: f.s.defaults.cluster})
+		_, err := r.apply(t.Context())
+		f.refusal(err)
+		f.applyFleet(shop("a"))
+		if len(f.inAzure("given")) == 0 {
+			t.Error("the fleet pruned the endpoint that it had handed over")
+		}
+	})
+}
+
+// Another team creates an endpoint with a listed name after the plan was made, and it is rejected. The
+// fleet adopts and replaces it, but must not own the replacement.
+func TestReplacementOfAnEndpointCreatedAfterThePlanStaysAdopted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		r := f.planFleet(shop("a", "theirs\n  maxReplacements: 1"))
+		_, err := f.sim.AddEndpoint(simulator.Endpoint{
+			Name: "theirs", SubnetID: f.s.defaults.subnet, State: simulator.EndpointStateRejected,
+			Tags: map[string]string{ownertag.Fleet: "billing", ownertag.Cluster: f.s.defaults.cluster},
+		})
+		f.check(err)
+		_, err = r.apply(t.Context())
+		f.refusal(err)
+		f.applyFleet(shop("a"))
+		if len(f.inAzure("theirs")) == 0 {
+			t.Error("the fleet pruned another fleet's endpoint")
+		}
+	})
+}
+
+// Somebody deletes a hand-made endpoint in Azure so that the fleet can create it. Azure still lists the
+// old one when the fleet starts. The new endpoint gets no ownership tags, so the fleet must warn.
+func TestFleetWarnsOfAnUnownedEndpointAfterAStaleList(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("orders"), nil)
+		f.check(err)
+		for len(f.inAzure("orders")) > 0 {
+			time.Sleep(time.Second)
+		}
+		time.Sleep(80 * time.Second)
+		d, err := f.planFleet(shop("a", "orders\n  maxReplacements: 1")).apply(t.Context())
+		f.check(err)
+		if len(d.warnings) != 1 || !strings.HasPrefix(d.warnings[0], "orders: adopted and then repaired or re-created") {
+			t.Errorf("got warnings %q, want one about the endpoint that no fleet owns", d.warnings)
+		}
+	})
+}
+
+// A fleet run fails after it has deleted another fleet's endpoint in order to replace it. Another run
+// cannot read the ownership tags, so the command must warn of their loss, as connect does.
+func TestFailedFleetReplacementWarnsOfLostOwnershipTags(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet("name: billing\nendpoints: [{endpoint: theirs}]")
+		f.check(f.sim.RejectConnection(f.onlyID("theirs").String(), "by mistake"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodPut, Path: "privateEndpoints/theirs", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		const file = "endpoints: [{endpoint: theirs, maxReplacements: 1}]"
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		m, _, _ := machineFor(nil, "")
+		r, err := (&app{machine: m}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{})
+		f.check(err)
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
+		defer cancel()
+		d, err := r.apply(ctx)
+		if err == nil || len(f.inAzure("theirs")) > 0 {
+			t.Fatalf("got %v, want a failure after the old endpoint was deleted", err)
+		}
+		if !strings.Contains(strings.Join(d.warnings, "\n"), "billing") {
+			t.Errorf("got warnings %q, want one about the lost ownership tags", d.warnings)
+		}
+	})
+}
