@@ -94,8 +94,8 @@ tags in the file, the command prints a warning. To apply the file's tags, pass -
 If the file sets "name", the command adds that name as a tag to each endpoint that it creates.
 --prune deletes the tagged endpoints that the file no longer lists, and --delete deletes all tagged
 endpoints. Both flags show a plan and prompt for confirmation. Endpoints that do not have the
-fleet's tags are never deleted. Deletions start no sooner than 2 minutes after the command starts,
-because Azure can return outdated tags for that long.
+fleet's tags are never deleted. If --timeout allows it, deletions start no sooner than 2 minutes
+after the command starts, because Azure can return outdated tags for that long.
 
 A fleet file can list up to 50,000 endpoints and must not exceed 32 MiB. Only the "endpoint" field
 is required. If an entry omits the cluster, node group, subscription, resource group or subnet, the

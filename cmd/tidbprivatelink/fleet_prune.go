@@ -144,12 +144,19 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 var errNotPruned = errors.New("not deleted, because a listed endpoint could not be connected; fix that endpoint and run the command again")
 
 // waitForCurrentTags waits until Azure's reads show every handover that preceded the run, so that the
-// check before each deletion sees it.
+// check before each deletion sees it. It does not wait if that could make the deletions time out.
 func (r *fleetRun) waitForCurrentTags(ctx context.Context) {
-	if wait := r.session.real(confirmAfter) - time.Since(r.started); wait > 0 {
-		r.session.progress.say("confirm", "waiting up to 2 minutes before deleting, to rule out stale reads of the ownership tags")
-		_ = pipeline.Sleep(ctx, wait) // if the context has ended, every deletion is skipped with its error
+	span := r.session.real(confirmAfter)
+	wait := span - time.Since(r.started)
+	if wait <= 0 {
+		return
 	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < wait+span {
+		r.warnings = append(r.warnings, "--timeout was too short to rule out stale reads of the ownership tags; use 5 minutes or more")
+		return
+	}
+	r.session.progress.say("confirm", "waiting up to 2 minutes before deleting, to rule out stale reads of the ownership tags")
+	_ = pipeline.Sleep(ctx, wait) // if the context has ended, every deletion is skipped with its error
 }
 
 // delete deletes the targets, unless skip is set.
@@ -188,7 +195,7 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 		case !errors.As(err, &begun): // deleted, or skipped
 		case !errors.Is(err, ctx.Err()) && !errors.Is(err, context.Cause(ctx)) && !errors.Is(err, endpoint.ErrTemporary):
 			// The deletion failed before the interruption, possibly because the endpoint is somebody else's now.
-			r.warnings = append(r.warnings, view.failureView.String())
+			r.warnings = append(r.warnings, view.String())
 		default:
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
