@@ -113,3 +113,17 @@ func TestFailedFleetReplacementWarnsOfLostOwnershipTags(t *testing.T) {
 		}
 	})
 }
+
+// A timeout that leaves no room for the wait before pruning must not prevent the deletion.
+func TestPruningWithAShortTimeout(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "b"))
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		r := f.planFleet(shop("a"))
+		_, err := r.apply(ctx)
+		if f.check(err); len(f.inAzure("b")) > 0 || !strings.Contains(strings.Join(r.warnings, "\n"), "--timeout was too short") {
+			t.Errorf("%d endpoints remain, and the warnings are %q", len(f.inAzure("b")), r.warnings)
+		}
+	})
+}
