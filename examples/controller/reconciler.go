@@ -137,6 +137,8 @@ func (r *reconciler) connect(ctx context.Context, object *PrivateEndpoint) time.
 
 // disconnect takes one step toward deleting the endpoint. It returns 0 when nothing is left to delete.
 func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) time.Duration {
+	// A deletion can take effect even if its response is lost, so no result shows that the endpoint still works.
+	setCondition(object, conditionReady, metav1.ConditionFalse, "Deleting", "the object is being deleted")
 	spec, specErr := specOf(object)
 	// The state records what was created, so the spec may have changed or become invalid since.
 	result, err := r.endpoints.ReconcileDisconnect(ctx, spec, &endpoint.ReconcileOptions{State: object.Status.State})
@@ -208,7 +210,9 @@ func reportError(object *PrivateEndpoint, err error, after time.Duration) time.D
 	case errors.Is(err, context.Canceled): // the controller is shutting down
 	case errors.Is(err, endpoint.ErrTemporary):
 		setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, err.Error())
-		setCondition(object, conditionReady, metav1.ConditionUnknown, reason, err.Error())
+		if object.DeletionTimestamp.IsZero() {
+			setCondition(object, conditionReady, metav1.ConditionUnknown, reason, err.Error())
+		}
 	default:
 		setCondition(object, conditionProgressing, metav1.ConditionFalse, reason, err.Error())
 		setCondition(object, conditionReady, metav1.ConditionFalse, reason, err.Error())

@@ -177,3 +177,25 @@ func TestFinalizerReturnsAfterAReplace(t *testing.T) {
 		}
 	})
 }
+
+// The finalizer deletes the private endpoint, but the response is lost, and then Azure throttles the
+// controller. The object does not report the deleted endpoint as ready.
+func TestDeletedEndpointIsNotReadyAfterALostResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		o.connected(object)
+		key, sim := client.ObjectKeyFromObject(object), o.clouds.Simulator
+		check(t, sim.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindLoseReply}))
+		check(t, o.kube.Delete(t.Context(), object))
+		_, err := o.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
+		check(t, err)
+		check(t, sim.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, For: time.Hour}))
+		if !o.run(object) || o.exists(object.Status.EndpointID) {
+			t.Fatal("want an object that still exists and a private endpoint that is deleted")
+		}
+		if meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
+			t.Errorf("the deleted endpoint is reported as ready: %+v", object.Status.Conditions)
+		}
+	})
+}
