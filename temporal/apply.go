@@ -23,7 +23,7 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	p.play(p.all)
 	refused = append(setPossible(fleet, flat.Set), p.kept...)
 	for _, s := range p.all {
-		if p.unknown[s] && !s.withdrawn {
+		if p.unknown[s] {
 			unknown = append(unknown, s.id)
 		}
 	}
@@ -100,9 +100,9 @@ func starting(all []*sequence, call string) []*sequence {
 // take takes a Remove or a Release out of each sequence, and returns the IDs.
 func (p *player) take(all []*sequence) (ids []EndpointID) {
 	for _, s := range all {
-		s.next()
+		call, _ := s.next()
 		_, known := p.fleet.Member(s.id)
-		ids, p.unknown[s] = append(ids, s.id), !known
+		ids, p.unknown[s] = append(ids, s.id), !known && (call == callRemove || !s.withdrawn)
 	}
 	return ids
 }
@@ -112,8 +112,8 @@ func (p *player) remove(all []*sequence) { p.fleet.Remove(p.take(all)...) }
 func (p *player) release(all []*sequence) {
 	p.fleet.Release(p.take(all)...)
 	for _, s := range all {
-		// After a later Set, the endpoint is meant to be a member.
-		if m, kept := p.fleet.Member(s.id); kept && len(s.specs) == 0 {
+		// A later Set or Remove decides what happens to the member.
+		if m, kept := p.fleet.Member(s.id); kept && !strings.ContainsAny(s.calls, callSet+callRemove) {
 			p.kept = append(p.kept, refusedMember(m.Spec, notReleased(s.id, "the deletion of this endpoint began before the Release took effect, so it was not released")))
 		}
 	}

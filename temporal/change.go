@@ -80,7 +80,7 @@ func (c changes) supersede(another change) changes {
 	for _, one := range c {
 		another.LookAll = another.LookAll || one.LookAll
 		another.Look = slices.Concat(one.Look, another.Look)
-		if gone := idSet(one.Release); len(gone) > 0 { // whoever has such an endpoint by then keeps it
+		if gone := idSet(one.Release); len(gone) > 0 { // only Order has such a Remove, as a worker may not know Release
 			another.Remove = without(another.Remove, func(id EndpointID) bool { return gone[key(id)] })
 		}
 		left := change{

@@ -124,3 +124,33 @@ func (d *drivenFleet) newWorker(transport transportFunc) {
 	d.worker, err = endpoint.NewClientWithCredentials(d.clouds.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}})
 	d.must(err)
 }
+
+// rejectedWithReplacement returns a fleet whose endpoint has been rejected and may be replaced.
+func rejectedWithReplacement(t *testing.T) *drivenFleet {
+	t.Helper()
+	d := drive(t)
+	wanted := d.clouds.Spec
+	wanted.MaxReplacements = 1
+	d.setSpec(wanted)
+	d.settle()
+	d.must(d.clouds.Simulator.RejectConnection(d.ids[0].String(), "rejected"))
+	d.accept(change{LookAll: true})
+	return d
+}
+
+// attemptUntilDeletion runs steps until one deletes something. That step is still running, and its
+// result is returned.
+func (d *drivenFleet) attemptUntilDeletion() stepOutput {
+	d.t.Helper()
+	for range 100 {
+		out := d.attempt()
+		if d.deletions() > 0 {
+			return out
+		}
+		d.finish(out, time.Now())
+		d.running = false
+		time.Sleep(time.Until(out.Step.Next))
+	}
+	d.t.Fatal("no step deleted anything")
+	return stepOutput{}
+}

@@ -135,3 +135,84 @@ func TestRemoveAfterALostStepWithACorrectedSpec(t *testing.T) {
 		}
 	})
 }
+
+// A step begins to replace an endpoint, and its result is lost. The deletion has begun, so Release is
+// rejected, or the status reports that the endpoint was not released.
+func TestReleaseAfterALostReplacementIsRejectedOrReported(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := rejectedWithReplacement(t)
+				if out := d.attemptUntilDeletion(); lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+					d.running = false
+				}
+				if d.release() != nil {
+					return
+				}
+				d.settle()
+				time.Sleep(10 * time.Minute)
+				if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
+					t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
+				}
+			})
+		})
+	}
+}
+
+// A step creates the endpoint. Remove and Set then change its IP address, and another Remove follows.
+// The fleet deletes its endpoint, even if the result of that step is lost.
+func TestRemoveAfterALostCreationAndAnAddressChange(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				d.setSpec(d.clouds.Spec)
+				if out := d.attempt(); lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+					d.running = false
+				}
+				if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 1 {
+					t.Fatal("the step did not create the endpoint")
+				}
+				other := d.clouds.Spec
+				other.PrivateIPAddress = "10.0.0.77"
+				d.remove()
+				d.setSpec(other)
+				d.remove()
+				if d.settle(); len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 0 {
+					t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
+				}
+			})
+		})
+	}
+}
+
+// An endpoint has failed as unusable, and a running step has taken a spec that allows its replacement.
+// Release is rejected only then.
+func TestReleaseWhileAStepMayReplaceAFailedEndpoint(t *testing.T) {
+	t.Parallel()
+	for _, replacements := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			d := drive(t)
+			wanted := d.clouds.Spec
+			d.setSpec(wanted)
+			d.settle()
+			d.must(d.clouds.Simulator.RejectConnection(d.ids[0].String(), "rejected"))
+			d.accept(change{LookAll: true})
+			d.settle()
+			wanted.MaxReplacements = replacements
+			d.setSpec(wanted)
+			d.attempt()
+			if err := d.release(); (err != nil) != (replacements > 0) {
+				t.Errorf("MaxReplacements %d: Release returns %v", replacements, err)
+			}
+		})
+	}
+}

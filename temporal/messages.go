@@ -173,7 +173,8 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 	if state.Lost { // the saved fleet does not show what a running or lost step has begun
 		pending := state.Changes.sequences()
 		for _, id := range ids {
-			if m, known := fleet.Member(id); pending[key(id)].mayHaveDeleted(known, m.Removing) {
+			m, known := fleet.Member(id)
+			if s := pending[key(id)]; s.mayHaveDeleted(known, m.Removing) || s.mayHaveReplaced(m) {
 				return notReleased(id, found)
 			}
 		}
@@ -190,6 +191,6 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 func notReleased(id EndpointID, found string) error {
 	return &endpoint.Error{
 		Op: "release endpoint", Resource: id.String(), Found: found,
-		Remedy: "wait until Members reports the endpoint as ready, or its removal has ended, then call Release again", Err: endpoint.ErrInvalidArgument,
+		Remedy: "wait until a step has finished and Members reports the endpoint as ready or failed, or its removal has ended, then call Release again", Err: endpoint.ErrInvalidArgument,
 	}
 }

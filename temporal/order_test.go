@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -117,12 +118,25 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 	d := &drivenFleet{entity: newEntity(Input{}), t: t, worker: client}
 	wanted, log := map[string]endpoint.Spec{}, ""
 	var calls []func(*endpoint.Fleet) // that the saved fleet does not have
+	var pending []endpoint.Spec       // of those calls
+	skipped := -1                     // the index of a pending spec that the calls leave out
 	set := func(specs ...endpoint.Spec) {
 		if d.checkSpecs(nil, specs) != nil {
 			return
 		}
 		d.accept(change{Set: specs})
-		calls = append(calls, func(f *endpoint.Fleet) { d.must(f.Set(specs...)) })
+		first := len(pending)
+		pending = append(pending, specs...)
+		calls = append(calls, func(f *endpoint.Fleet) {
+			switch i := skipped - first; {
+			case skipped < 0:
+				d.must(f.Set(specs...))
+			case i >= 0 && i < len(specs):
+				setPossible(f, slices.Delete(slices.Clone(specs), i, i+1))
+			default:
+				setPossible(f, specs)
+			}
+		})
 		for _, s := range specs {
 			wanted[s.EndpointID.Name] = s
 			log += fmt.Sprintf("set %s %s\n", s.EndpointID.Name, s.PrivateIPAddress)
@@ -143,7 +157,8 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 			log += "release " + name + "\n"
 		}
 	}
-	compare := func() {
+	difference := func(skip int) string {
+		skipped = skip
 		want, err := d.Fleet.unpack()
 		d.must(err)
 		for _, call := range calls {
@@ -151,14 +166,24 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 		}
 		got, err := d.fleet()
 		d.must(err)
-		if diff := cmp.Diff(intentions(t, want), intentions(t, got)); diff != "" {
-			t.Fatalf("%sthe fleet differs (-in order +merged):\n%s", log, diff)
+		return cmp.Diff(intentions(t, want), intentions(t, got))
+	}
+	compare := func() {
+		diff := difference(-1)
+		if diff == "" {
+			return
 		}
+		for i := range pending {
+			if maySkip(pending, i) && difference(i) == "" {
+				return
+			}
+		}
+		t.Fatalf("%sthe fleet differs (-in order +merged):\n%s", log, diff)
 	}
 	step := func() endpoint.FleetStep {
 		compare()
 		next := d.stepOnce()
-		if calls, log = nil, log+"step\n"; len(d.Refused) > 0 {
+		if calls, pending, log = nil, nil, log+"step\n"; len(d.Refused) > 0 {
 			t.Fatalf("%srefused %+v", log, d.Refused)
 		}
 		return next
@@ -243,6 +268,15 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 	}
 }
 
+// maySkip reports whether the workflow may skip a pending spec, because it does not store the order of
+// calls across endpoints: a later spec supersedes it, and another endpoint requests its IP address.
+func maySkip(pending []endpoint.Spec, i int) bool {
+	s := pending[i]
+	same := func(other endpoint.Spec) bool { return other.EndpointID.Equal(s.EndpointID) }
+	rival := func(other endpoint.Spec) bool { return !same(other) && other.PrivateIPAddress == s.PrivateIPAddress }
+	return s.PrivateIPAddress != "" && slices.ContainsFunc(pending[i+1:], same) && slices.ContainsFunc(pending, rival)
+}
+
 // intentions returns the fields of the saved members that decide what a step creates and deletes.
 func intentions(t *testing.T, fleet *endpoint.Fleet) any {
 	t.Helper()
@@ -278,5 +312,68 @@ func TestRemoveOfAPendingSetChecksTheAddress(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// Remove follows Release, so it deletes nothing. The status lists the endpoint as unknown, whether or
+// not a step runs between the calls.
+func TestRemoveAfterReleaseIsReportedAsUnknown(t *testing.T) {
+	t.Parallel()
+	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				d.setSpec(d.clouds.Spec)
+				d.settle()
+				if d.must(d.release()); stepBetween {
+					d.settle()
+				}
+				d.remove()
+				d.settle()
+				status := d.status(time.Time{})
+				if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) > 0 && !slices.Contains(status.Unknown, d.ids[0]) {
+					t.Errorf("the endpoint remains, and the status is %q", status)
+				}
+			})
+		})
+	}
+}
+
+// Release is accepted while a step begins a replacement, so the endpoint stays in the fleet. A later
+// Remove deletes it, whether or not a step runs between the calls.
+func TestRemoveAfterAnIgnoredReleaseDeletesTheEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := rejectedWithReplacement(t)
+				out := d.attemptUntilDeletion()
+				if d.release() != nil {
+					return // rejecting the Release is correct too
+				}
+				d.finish(out, time.Now())
+				if d.running = false; stepBetween {
+					d.stepOnce()
+				}
+				d.remove()
+				d.settle()
+				if now := d.clouds.Simulator.Snapshot(); len(now.PrivateEndpoints)+len(now.Connections) > 0 {
+					status := d.status(time.Time{})
+					t.Errorf("%d private endpoints and %d registrations remain: %v: %s", len(now.PrivateEndpoints), len(now.Connections), status, status.Message)
+				}
+			})
+		})
+	}
+}
+
+// A worker that does not know Order sees no removal of a released endpoint.
+func TestRemoveAfterReleaseIsOnlyInOrder(t *testing.T) {
+	t.Parallel()
+	ids := []EndpointID{spec("a").EndpointID}
+	removed := changes(nil).with(change{Release: ids}).with(change{Remove: ids})
+	for want, all := range map[string]changes{"LR": removed, "LRS": removed.with(change{Set: []endpoint.Spec{spec("a")}})} {
+		if flat := all.flat(); len(flat.Remove)+len(flat.Anew) > 0 || !slices.Equal(flat.Order, []string{want}) {
+			t.Errorf("%s: %+v", want, flat)
+		}
 	}
 }

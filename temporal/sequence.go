@@ -1,6 +1,7 @@
 package temporal
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -44,7 +45,7 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)
-	case call == callRemove && (repeats || strings.TrimRight(s.calls, callLost) == callRelease):
+	case call == callRemove && repeats:
 	case call == callRemove || !strings.HasSuffix(s.calls, strings.Repeat(callLost, maxLost)):
 		s.calls += call
 	}
@@ -85,18 +86,45 @@ func (s *sequence) then(later *sequence) *sequence {
 	return short
 }
 
+// taken returns the calls that lost steps took.
+func (s *sequence) taken() string { return s.calls[:strings.LastIndex(s.calls, callLost)+1] }
+
 // mayHaveDeleted reports whether a lost step may have begun to delete the endpoint. Known and
 // removing describe its member before that step. The sequence may be nil.
 func (s *sequence) mayHaveDeleted(known, removing bool) bool {
 	if s == nil {
 		return removing
 	}
-	taken := s.calls[:strings.LastIndex(s.calls, callLost)+1]
+	taken := s.taken()
 	if !known || strings.HasPrefix(taken, callRelease) {
 		_, taken, _ = strings.Cut(taken, callSet) // there was no member until then
 		removing = false
 	}
 	return removing || strings.Contains(taken, callRemove)
+}
+
+// mayHaveReplaced reports whether a lost step may have begun to replace the endpoint of a member, which
+// is as it was before that step. The sequence may be nil.
+func (s *sequence) mayHaveReplaced(m endpoint.FleetMember) bool {
+	specs := []endpoint.Spec{m.Spec}
+	if s != nil {
+		taken := s.taken()
+		if strings.HasPrefix(taken, callRelease) {
+			return false
+		}
+		specs = append(specs, s.specs[:strings.Count(taken, callSet)]...)
+	}
+	suspect := m.Action == endpoint.ActionConfirm || errors.Is(m.Err, endpoint.ErrUnusable)
+	return suspect && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 })
+}
+
+// anew reports whether the sequence removes an endpoint other than one that it has released.
+func (s *sequence) anew() bool {
+	calls := s.calls
+	if strings.HasPrefix(calls, callRelease) {
+		_, calls, _ = strings.Cut(calls, callSet)
+	}
+	return strings.Contains(calls, callRemove)
 }
 
 // sequences returns the sequence of each endpoint by its key.
@@ -161,7 +189,7 @@ func (c changes) store(all map[string]*sequence) changes {
 		s := all[k]
 		found := s.specs
 		if set[k] {
-			if found = found[:len(found)-1]; strings.Contains(s.calls, callRemove) {
+			if found = found[:len(found)-1]; s.anew() {
 				last.Anew = append(last.Anew, s.id)
 			}
 		}
