@@ -53,7 +53,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionUnregister && g.registrationOnly && !g.removes:
 		// A registration that the caller has not seen may belong to a successor that Azure does not show yet.
-		return now.endpoint.onlyRegistered() && now.endpoint.Connection.ID != now.recorded
+		return now.endpoint.ProvisioningState == "" && now.endpoint.Connection.ID != now.recorded
 	case action == ActionUnregister:
 		// After the run has deleted the private endpoint, or proved it gone, its registration follows
 		// at once.

@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 )
 
 // DisconnectOptions are the optional settings of [Client.Disconnect].
@@ -96,6 +97,11 @@ func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
 
 // toward refreshes the endpoint and runs until the goal is reached.
 func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
+	if !e.service.Snapshot().identified() { // it was read before it had a resource ID to compare with
+		if err := e.service.refresh(ctx); err != nil && !errors.Is(err, ErrNotFound) {
+			return nil, err
+		}
+	}
 	known := e.beginCall()
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if err != nil {
@@ -104,7 +110,12 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	if goal.registrationOnly {
 		run.recorded = known.registration
 	}
-	return run, run.finish(ctx)
+	if err = run.finish(ctx); err == nil && goal.keeps {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		e.identify()
+	}
+	return run, err
 }
 
 // run refreshes the endpoint and returns a run that goes on from there.

@@ -36,11 +36,13 @@ func (id identity) restrict(g goal) goal {
 		e, v := now.endpoint, now.verdict(spec)
 		action, err := rules(spec, now)
 		own := e.Connection.ID == id.registration && id.registration != ""
+		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || e.Connection.Status == StatusPending)
+		unused := now.service.identified() && !v.targets || v.defect == defectOutdated
 		switch {
-		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || !v.targets || v.defect == defectOutdated):
+		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.replaced(e, "is in subnet "+e.SubnetID.String()+", not "+id.subnet.String())
-		case !g.keeps && !own && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
+		case !inUse && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
 			return ActionNone, id.replaced(e, "was created after registration "+id.registration+" lost its endpoint")
 		}
 		return action, err

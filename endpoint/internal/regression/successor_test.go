@@ -289,3 +289,27 @@ func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 		}
 	})
 }
+
+// Two clusters have services with the same name. An endpoint connects to the second by its alias, is
+// registered there and is then rejected. Disconnect for the first cluster must not delete it.
+func TestDisconnectSparesADeadAliasOfAServiceWithTheSameName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		first := w.alias(w.ServiceID.String())
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.createInAzure(second, alias)
+		time.Sleep(time.Hour)
+		registration := w.connect(second).Connection.ID
+		check(t, w.Simulator.RejectConnection(second.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		err := w.clientSeeing(first.Name, alias.Name).Disconnect(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect returns %v, and has deleted the other cluster's endpoint, whose registration is %q", err, w.stateOf(registration))
+		}
+	})
+}
