@@ -64,6 +64,9 @@ type FleetMember struct {
 // are reported in its Message, or applied if the spec sets UpdateTags. If a spec specifies another node group and the member's endpoint is
 // gone, the member first deletes its old registration. A fleet has at most 50,000 members, including
 // those that are being removed.
+//
+// Unless a spec has a complete EndpointID, a subnet in another resource group changes the ID, and so
+// adds another member.
 func (f *Fleet) Set(specs ...Spec) error {
 	if err := f.Check(specs...); err != nil {
 		return err

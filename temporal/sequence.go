@@ -114,7 +114,8 @@ func (s *sequence) mayHaveReplaced(m endpoint.FleetMember) bool {
 		}
 		specs = append(specs, s.specs[:strings.Count(taken, callSet)]...)
 	}
-	suspect := m.Action == endpoint.ActionConfirm || errors.Is(m.Err, endpoint.ErrUnusable)
+	deciding := []endpoint.Action{endpoint.ActionConfirm, endpoint.ActionUnregister, endpoint.ActionDeleteEndpoint}
+	suspect := slices.Contains(deciding, m.Action) || errors.Is(m.Err, endpoint.ErrUnusable)
 	return suspect && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 })
 }
 

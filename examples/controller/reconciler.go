@@ -196,7 +196,9 @@ func reportProgress(object *PrivateEndpoint, result endpoint.Reconciliation, wor
 	reason, message := string(result.Action), cmp.Or(result.Message, result.Action.String())
 	setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, message)
 	// An endpoint keeps working during a tag update, and a throttled or unconfirmed read proves nothing.
-	harmless := works || result.Action == endpoint.ActionConfirm
+	// A deletion that seems to have failed may have been carried out.
+	deleting := result.Refused == endpoint.ActionUnregister || result.Refused == endpoint.ActionDeleteEndpoint
+	harmless := works || result.Action == endpoint.ActionConfirm && !deleting
 	if !harmless || meta.FindStatusCondition(object.Status.Conditions, conditionReady) == nil {
 		setCondition(object, conditionReady, metav1.ConditionFalse, reason, message)
 	}

@@ -199,3 +199,36 @@ func TestDeletedEndpointIsNotReadyAfterALostResponse(t *testing.T) {
 		}
 	})
 }
+
+// The controller replaces a rejected endpoint, and the response to its first deletion is lost. The
+// object is not ready from then on, even if throttling hides the result of the deletion.
+func TestReplacedEndpointIsNotReadyAfterALostResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		object.Spec.MaxReplacements = 1
+		check(t, o.kube.Update(t.Context(), object))
+		o.connected(object)
+		key, sim := client.ObjectKeyFromObject(object), o.clouds.Simulator
+		check(t, sim.RejectConnection(object.Status.EndpointID, "rejected"))
+		check(t, sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindLoseReply}))
+		for end := time.Now().Add(time.Hour); ; {
+			result, err := o.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
+			check(t, err)
+			if len(sim.UnfiredFaults()) == 0 {
+				break
+			}
+			if time.Sleep(result.RequeueAfter); time.Now().After(end) {
+				t.Fatal("the controller deleted nothing")
+			}
+		}
+		check(t, o.kube.Get(t.Context(), key, object))
+		if meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
+			t.Error("the object is ready after the controller has sent the deletion")
+		}
+		check(t, sim.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, For: time.Hour}))
+		if o.run(object); meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
+			t.Errorf("the object is ready half an hour later, with %d registrations", len(sim.Snapshot().Connections))
+		}
+	})
+}

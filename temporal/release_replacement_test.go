@@ -1,0 +1,78 @@
+package temporal
+
+import (
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// requireReleaseIsNotSilent releases an endpoint that the fleet has begun to delete. The call must be
+// rejected, or the status must report a failure.
+func (d *drivenFleet) requireReleaseIsNotSilent() {
+	d.t.Helper()
+	if d.release() != nil {
+		return
+	}
+	d.settle()
+	time.Sleep(10 * time.Minute)
+	if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
+		d.t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
+	}
+}
+
+// A step begins to replace an endpoint. Set changes only its tags, and one more step finishes. The
+// deletion has begun, so Release is rejected or reported, even if the result of the first step is lost.
+func TestReleaseAfterALostReplacementAndATagChange(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := rejectedWithReplacement(t)
+				if out := d.attemptUntilDeletion(); lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+					d.running = false
+				}
+				tagged := d.clouds.Spec
+				tagged.MaxReplacements, tagged.Tags = 1, map[string]string{"team": "sales"}
+				d.setSpec(tagged)
+				time.Sleep(30 * time.Second)
+				d.stepOnce()
+				d.requireReleaseIsNotSilent()
+			})
+		})
+	}
+}
+
+// A replacement is confirmed, but the read before its first deletion is throttled. The next step
+// deletes the registration. Release is rejected or reported, even if the result of that step is lost.
+func TestReleaseAfterAThrottledAndLostReplacement(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := rejectedWithReplacement(t)
+				for start := time.Now(); time.Since(start) < 2*time.Minute; {
+					time.Sleep(time.Until(d.stepOnce().Next))
+				}
+				d.must(d.clouds.Simulator.InjectFault(simulator.Fault{
+					Cloud: "tidbcloud", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: 20 * time.Second, Skip: 2,
+				}))
+				if out := d.attemptUntilDeletion(); lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+					d.running = false
+				}
+				if unfired := d.clouds.Simulator.UnfiredFaults(); len(unfired) > 0 {
+					t.Fatalf("no request was throttled: %v", unfired)
+				}
+				d.requireReleaseIsNotSilent()
+			})
+		})
+	}
+}
