@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -77,20 +78,21 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 			if err != nil {
 				return nil, err
 			}
-			d, err := a.carryOutDeletion(ctx, s, found, args[0], dryRun, yes)
-			if d != nil {
-				d.warnings = found.warnings
-			}
-			return d, err
+			return a.carryOutDeletion(ctx, s, found, args[0], dryRun, yes)
 		},
 	})
 }
 
 // carryOutDeletion deletes, or with dryRun plans to delete, what the argument text refers to.
-func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, text string, dryRun, yes bool) (*document, error) {
-	spec := found.spec
+func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, text string, dryRun, yes bool) (d *document, err error) {
+	defer func() {
+		if d != nil {
+			d.warnings = found.warnings
+		}
+	}()
+	spec, shownAbsent := found.spec, false
 	if spec.EndpointID.Name == "" {
-		d := disconnectDocument(disconnectView{Disconnected: !found.inDoubt}, text)
+		d = disconnectDocument(disconnectView{Disconnected: !found.inDoubt}, text)
 		if d.names = nil; dryRun {
 			d.data, d.cells = viewPlan(endpoint.Plan{Service: endpoint.ServiceSnapshot{NodeGroup: spec.NodeGroup}}), nil
 		}
@@ -108,35 +110,38 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		if err := a.confirm(ctx, s, plan, target); err != nil {
 			return nil, err
 		}
-		if spec, err = s.pinned(ctx, spec, plan.Endpoint); err != nil {
-			return nil, err
+		spec, shownAbsent = pinned(spec, plan.Endpoint)
+	}
+	err = s.client.Disconnect(ctx, spec, nil)
+	if shownAbsent && errors.Is(err, endpoint.ErrMismatch) { // the library would quote the made-up names
+		err = &endpoint.Error{
+			Op: "delete endpoint", Resource: spec.EndpointID.String(), Err: endpoint.ErrMismatch,
+			Found: "the private endpoint appeared in Azure after the prompt was shown, so it was not deleted", Remedy: "run the command again to review the endpoint",
 		}
 	}
-	if err := s.client.Disconnect(ctx, spec, nil); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
+	if !deleted {
+		found = s.searchAgain(ctx, found, nameAlone(text))
+	}
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
 }
 
-// pinned narrows spec to the endpoint that a prompt showed, because the name can be reused while the
-// prompt is open. Azure gives each network interface a unique name.
-func (s *session) pinned(ctx context.Context, spec endpoint.Spec, shown endpoint.EndpointSnapshot) (endpoint.Spec, error) {
+// pinned narrows spec to the endpoint that a prompt showed, because the name can be reused afterward.
+// Azure gives each network interface a unique name. If the prompt showed no endpoint in Azure, pinned
+// reports that and returns a spec that describes none.
+func pinned(spec endpoint.Spec, shown endpoint.EndpointSnapshot) (_ endpoint.Spec, absent bool) {
 	if shown.ProvisioningState != "" {
 		spec.SubnetID, spec.CustomNetworkInterfaceName = cmp.Or(spec.SubnetID, shown.SubnetID), lastSegment(shown.NetworkInterfaceID)
-		return spec, nil
+		return spec, false
 	}
-	_, err := s.azure.GetPrivateEndpoint(ctx, spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-	switch {
-	case errors.Is(err, endpoint.ErrNotFound):
-		return spec, nil
-	case err != nil:
-		return spec, err
-	}
-	return spec, &endpoint.Error{
-		Op: "delete endpoint", Resource: spec.EndpointID.String(), Err: endpoint.ErrMismatch,
-		Found: "the private endpoint appeared in Azure while the prompt was open, so nothing was deleted", Remedy: "run the command again to review the endpoint",
-	}
+	// The subnet rules out an endpoint that has no network interface yet.
+	id, unused := spec.EndpointID, rand.Text()
+	spec.SubnetID = privatelink.SubnetID{SubscriptionID: id.SubscriptionID, ResourceGroupName: id.ResourceGroupName, VirtualNetworkName: unused, Name: unused}
+	spec.CustomNetworkInterfaceName = unused
+	return spec, true
 }
 
 func disconnectDocument(view disconnectView, subject string) *document {

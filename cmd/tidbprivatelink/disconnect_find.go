@@ -58,20 +58,50 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	if _, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true}); !errors.Is(err, endpoint.ErrNotFound) {
 		return d, nil
 	}
-	source := "the cluster"
+	elsewhere, err := s.searchElsewhere(ctx, &d, nameAlone(text))
+	if elsewhere != nil {
+		err = n.reportElsewhere(&d, id, nameAlone(text), elsewhere)
+	}
+	return d, err
+}
+
+// searchElsewhere searches other resource groups and node groups for an endpoint that Azure does not
+// have. It adds warnings to d, and returns a description of any matches in other resource groups.
+func (s *session) searchElsewhere(ctx context.Context, d *deletion, byName bool) (elsewhere *endpoint.Error, err error) {
+	id, source := d.spec.EndpointID, "the cluster"
 	found, _, err := s.endpointsNamed(ctx, d.spec, id)
 	if errors.Is(err, endpoint.ErrNotFound) || errors.Is(err, endpoint.ErrPermission) {
 		source = "Azure" // the cluster may have been deleted, which Disconnect handles
 		found, d.warnings, err = s.leftoversNamed(ctx, id)
 	}
-	if err == nil {
-		s.reportOtherNodeGroups(ctx, &d, id, nameAlone(text))
+	if err != nil {
+		return nil, err
 	}
-	if err != nil || len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
-		return d, err
+	s.reportOtherNodeGroups(ctx, d, id, byName)
+	if len(found) == 0 || slices.ContainsFunc(found, func(other string) bool { return strings.EqualFold(other, id.String()) }) {
+		return nil, nil
 	}
-	err = n.reportElsewhere(&d, id, nameAlone(text), notInScope("resource group "+id.ResourceGroupName, id.Name, source, found))
-	return d, err
+	return notInScope("resource group "+id.ResourceGroupName, id.Name, source, found), nil
+}
+
+// searchAgain updates the warnings of a deletion that deleted nothing. The first search may have been
+// skipped after a failed read, and it preceded the wait that rules out stale reads.
+func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) deletion {
+	d := deletion{spec: first.spec}
+	elsewhere, err := s.searchElsewhere(ctx, &d, byName)
+	if err != nil {
+		first.warnings = append(first.warnings, fmt.Sprintf("other resource groups and node groups could not be searched (error code %s); to search them, run the command again with --dry-run", errorCode(err)))
+		return first
+	}
+	if elsewhere != nil {
+		d.warnOf(elsewhere, byName)
+	}
+	return d
+}
+
+// warnOf adds a warning that the endpoint's name exists only outside the selected scope.
+func (d *deletion) warnOf(elsewhere *endpoint.Error, byName bool) {
+	d.inDoubt, d.warnings = d.inDoubt || byName, append(d.warnings, elsewhere.Found+"; "+elsewhere.Remedy)
 }
 
 // reportElsewhere adds a warning to d that the name of id exists only outside the selected scope. It
@@ -82,7 +112,7 @@ func (n names) reportElsewhere(d *deletion, id privatelink.PrivateEndpointID, by
 		elsewhere.Remedy += ", or add --resource-group " + quoted(id.ResourceGroupName) + " to confirm that you meant this resource group"
 		return elsewhere
 	}
-	d.inDoubt, d.warnings = d.inDoubt || byName, append(d.warnings, elsewhere.Found+"; "+elsewhere.Remedy)
+	d.warnOf(elsewhere, byName)
 	return nil
 }
 

@@ -217,10 +217,14 @@ func TestDisconnectByNameAfterTheClusterWasDeleted(t *testing.T) {
 // disconnect does what "disconnect NAME --yes" does, and returns its warnings.
 func (f *fixture) disconnect(n names, name string) (warnings []string, err error) {
 	found, err := n.findDeletionTwice(f.t.Context(), f.s, wish{}, name)
-	if err == nil {
-		_, err = (&app{}).carryOutDeletion(f.t.Context(), f.s, found, name, false, true)
+	if err != nil {
+		return nil, err
 	}
-	return found.warnings, err
+	d, err := (&app{}).carryOutDeletion(f.t.Context(), f.s, found, name, false, true)
+	if err != nil {
+		return nil, err
+	}
+	return d.warnings, nil
 }
 
 // refusal fails the test unless err is nil or a refusal of the arguments.
@@ -365,6 +369,84 @@ func TestDisconnectConfirmsAnEndpointWithALongName(t *testing.T) {
 		_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, long, false, false)
 		if f.check(err); len(f.inAzure(long)) > 0 {
 			t.Error("the private endpoint remains")
+		}
+	})
+}
+
+// The prompt shows that Azure does not have the endpoint, and the user confirms. While the command rules
+// out stale reads, another team creates an endpoint with that name in its own subnet. The answer applies
+// only to what the prompt showed, so that endpoint must be kept.
+func TestDisconnectKeepsAnEndpointCreatedAfterThePrompt(t *testing.T) {
+	for _, state := range []string{stateAbsent, stateGone} {
+		t.Run(state, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: worldGroup, Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+				if state == stateGone {
+					f.connect(names{}, "orders")
+					f.deleteInAzure(f.onlyID("orders"))
+					time.Sleep(time.Hour)
+				}
+				theirs, err := names{}.newSpec(f.s.defaults, wish{subnet: subnet}, "orders")
+				f.check(err)
+				service, err := f.s.client.Service(t.Context(), theirs.NodeGroup, nil)
+				f.check(err)
+				target, err := privatelink.ParsePrivateLinkServiceID(service.Snapshot().ResourceID)
+				f.check(err)
+				parameters := privatelink.PrivateEndpointParameters{
+					Location: service.Snapshot().Region, SubnetID: theirs.SubnetID, Service: target,
+				}
+				found, err := names{}.findDeletionTwice(t.Context(), f.s, wish{}, "orders")
+				f.check(err)
+				created := make(chan error, 1)
+				time.AfterFunc(20*time.Second, func() {
+					_, err := f.s.azure.BeginCreatePrivateEndpoint(t.Context(), theirs.EndpointID, parameters, nil)
+					created <- err
+				})
+				m, _, prompt := machineFor(nil, "y\n")
+				m.asks = true
+				_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, "orders", false, false)
+				if !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "after the prompt was shown") {
+					t.Errorf("got %v, want a mismatch that mentions the prompt", err)
+				}
+				f.check(<-created)
+				if time.Sleep(time.Hour); len(f.inAzure("orders")) == 0 {
+					t.Errorf("the command deleted an endpoint that this prompt did not show:\n%s", prompt)
+				}
+			})
+		})
+	}
+}
+
+// The endpoint is in another resource group than the default one, and Azure is unavailable when the
+// command starts. The command must still point to the endpoint, or fail.
+func TestDisconnectInTheWrongResourceGroupAfterABriefOutage(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.connect(names{resourceGroup: "apps"}, "orders")
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: "privateEndpoints/orders", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: 4,
+		}))
+		warnings, err := f.disconnect(names{}, "orders")
+		if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
+			t.Error("the command succeeded without a warning, but the endpoint remains")
+		}
+	})
+}
+
+// A connect into another resource group is interrupted, and the user undoes it at once with the same name,
+// cluster and subnet. Reads lag by a minute. The command must point to the endpoint, as it does without lag.
+func TestDisconnectInTheWrongResourceGroupRulesOutStaleReads(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: time.Minute, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		spec, err := names{resourceGroup: "apps"}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		_, err = f.s.client.Reconcile(t.Context(), spec, nil)
+		f.check(err)
+		warnings, err := f.disconnect(names{}, "orders")
+		if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
+			t.Error("the command succeeded without a warning, but the endpoint remains")
 		}
 	})
 }

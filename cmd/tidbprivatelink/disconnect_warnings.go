@@ -33,10 +33,14 @@ func (n names) warnOfOverriddenFlags(s *session, w wish, text string) {
 // reportOtherNodeGroups adds a warning to d for each registration of id, or with byName of its name,
 // at a node group of the cluster other than the selected one.
 func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id privatelink.PrivateEndpointID, byName bool) {
-	cluster, selected := d.spec.NodeGroup.Cluster, s.nodeGroupID(ctx, d.spec.NodeGroup)
-	for _, group := range s.cluster(ctx, cluster).TidbNodeSetting.TidbNodeGroups {
+	cluster, selected := d.spec.NodeGroup.Cluster, d.spec.NodeGroup.ID
+	described, err := s.tidb.GetCluster(ctx, cluster, nil)
+	if err != nil && !errors.Is(err, endpoint.ErrNotFound) {
+		d.warnings = append(d.warnings, fmt.Sprintf("the other node groups of cluster %s could not be listed (error code %s); if the endpoint is registered at another node group, pass its ID with --node-group", cluster, errorCode(err)))
+	}
+	for _, group := range described.TidbNodeSetting.TidbNodeGroups {
 		other := group.TidbNodeGroupID
-		if other == selected {
+		if other == selected || selected == "" && group.IsDefaultGroup {
 			continue
 		}
 		for pager := s.tidb.NewListPrivateEndpointConnectionsPager(cluster, other, nil); pager.More(); {

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // Only the registration of an endpoint remains, at the cluster's second node group. The user passes
@@ -37,6 +40,23 @@ func TestDisconnectByIDWarnsOfAContradictingFlag(t *testing.T) {
 			if r.code != exitDone || !strings.Contains(r.out, id) || strings.Contains(r.log, "is ignored") != warns {
 				t.Errorf("%s: got %+v, want a warning: %t", flags, r, warns)
 			}
+		}
+	})
+}
+
+// Only a registration remains, at the second node group, and TiDB Cloud briefly fails to return the
+// cluster. The command must point to the registration, or say that it could not search for it.
+func TestDisconnectWarnsIfOtherNodeGroupsCannotBeListed(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id := f.connect(names{nodeGroup: f.secondNodeGroup()}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{ // the third read of the cluster is the one for its other node groups
+			Method: http.MethodGet, Path: "clusters/" + f.s.defaults.cluster, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Skip: 2, Times: 4,
+		}))
+		warnings, err := f.disconnect(names{}, id)
+		if f.refusal(err); err == nil && len(warnings) == 0 && f.hasRegistration("orders") {
+			t.Error("the command succeeded without a warning, but the registration remains")
 		}
 	})
 }

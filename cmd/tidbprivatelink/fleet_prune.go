@@ -78,8 +78,11 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 	warnOf(r.deletions.Adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
 	warnOf(r.deletions.Missing, "listed in the file but not found in Azure", "if such an endpoint was created in the last two minutes, wait and run the command again")
 	for _, orphan := range r.deletions.Orphans {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; use the audit command to confirm that the endpoint is missing before you delete the registration with disconnect --cluster %s --node-group %s",
-			orphan.PrivateEndpointID, orphan.NodeGroup.Cluster, orphan.NodeGroup.ID))
+		remedy := fmt.Sprintf("use the audit command to confirm that the endpoint is missing before you delete the registration with disconnect --cluster %s --node-group %s", orphan.NodeGroup.Cluster, orphan.NodeGroup.ID)
+		if orphan.Reused { // disconnect rejects an endpoint of another service
+			remedy = fmt.Sprintf("the name is now used for another cluster or node group, so delete the registration at node group %s of cluster %s on the Networking page of the TiDB Cloud console", orphan.NodeGroup.ID, orphan.NodeGroup.Cluster)
+		}
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
 	}
 	for _, subscription := range r.deletions.Unsearched {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))

@@ -446,3 +446,52 @@ func TestPruningWarnsOfARegistrationAtAClusterThatLeftTheFile(t *testing.T) {
 		}
 	})
 }
+
+// A deletion stops after the Azure side, and the user lists the name again for another cluster or node
+// group. The file still uses the old cluster, so pruning must warn about the old registration.
+func TestPruningWarnsOfARegistrationWhoseEntryMoved(t *testing.T) {
+	for field, add := range map[string]func(*fixture) string{
+		"cluster":   func(f *fixture) string { return f.sim.AddCluster(simulator.Cluster{}).ClusterID },
+		"nodeGroup": (*fixture).secondNodeGroup,
+	} {
+		t.Run(field, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				moved := shop("a", "b\n  "+field+": '"+add(f)+"'")
+				f.applyFleet(shop("a", "b"))
+				f.deleteInAzure(f.onlyID("b"))
+				time.Sleep(time.Hour)
+				if warnings := f.planFleet(shop("a", "b")).warnings; len(warnings) > 0 {
+					t.Errorf("got warnings %q for an entry that has not moved", warnings)
+				}
+				d, err := f.planFleet(moved).apply(t.Context())
+				f.check(err)
+				for _, warnings := range [][]string{d.warnings, f.planFleet(moved).warnings} {
+					if text := strings.Join(warnings, "\n"); !strings.Contains(text, "/b is registered in TiDB Cloud") || !strings.Contains(text, "TiDB Cloud console") {
+						t.Errorf("got warnings %q, want one that refers to the console for the old registration", warnings)
+					}
+				}
+			})
+		})
+	}
+}
+
+// The fleet was created in a profile's resource group, and is pruned with another profile or none.
+func TestPruningWithAnotherProfileDoesNotRelocateAFleet(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "defaults: {subnet: " + f.s.defaults.subnet + "}\n" + shop("orders")
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.s.defaults.resourceGroup = "apps"
+		f.applyFleet(file)
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		for _, f.s.defaults.resourceGroup = range []string{"sandbox", ""} {
+			if _, err := (&app{}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{prune: true, yes: true}); exitOf(err) != exitUsage || !strings.Contains(err.Error(), "resourceGroup: apps") {
+				t.Errorf("profile's group %q: got %v, want a usage error with the field to set", f.s.defaults.resourceGroup, err)
+			}
+		}
+		f.applyFleet(file + "  resourceGroup: " + worldGroup + "\n")
+		if id := f.onlyID("orders"); id.ResourceGroupName != worldGroup {
+			t.Errorf("got %s, want the endpoint in the entry's resource group", id)
+		}
+	})
+}

@@ -13,12 +13,11 @@ import (
 // checkRelocation rejects entries that the profile's resource group would move out of their subnet's
 // group. Applying them would create each endpoint again, and pruning would delete the original.
 func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) error {
-	n, w := r.file.withDefaults(r.options.names, r.options.wish)
 	var problems entryProblems
 	groups := map[string]groupListing{}
 	for i, spec := range specs {
-		entry, group := r.file.Endpoints[i], spec.SubnetID.ResourceGroupName
-		if stated, _ := entry.over(n, w); stated.resourceGroup != "" || !nameAlone(entry.Endpoint) || strings.EqualFold(spec.EndpointID.ResourceGroupName, group) {
+		group := spec.SubnetID.ResourceGroupName
+		if r.statesGroup(i) || strings.EqualFold(spec.EndpointID.ResourceGroupName, group) {
 			continue
 		}
 		id := privatelink.PrivateEndpointID{SubscriptionID: spec.SubnetID.SubscriptionID, ResourceGroupName: group, Name: spec.EndpointID.Name}
@@ -35,6 +34,38 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 		}
 		if ownertag.Owns(r.file.Name, existing.Tags) {
 			problems.add(r.file.where(i), misused(`the fleet owns this endpoint in resource group %s, but your profile selects resource group %s, so nothing was changed; to keep the endpoint, set "resourceGroup: %[1]s" in the entry or in "defaults"`,
+				group, spec.EndpointID.ResourceGroupName))
+		}
+	}
+	return problems.usageError()
+}
+
+// statesGroup reports whether the file or a flag sets the resource group of entry i.
+func (r *fleetRun) statesGroup(i int) bool {
+	entry := r.file.Endpoints[i]
+	stated, _ := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
+	return stated.resourceGroup != "" || !nameAlone(entry.Endpoint)
+}
+
+// checkPrunedRelocation rejects an entry without a resource group if pruning would delete an endpoint
+// with its name and subnet. Another profile has then selected the group of that endpoint.
+func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
+	if !r.options.prune {
+		return nil
+	}
+	key := func(spec endpoint.Spec) string {
+		return strings.ToLower(spec.SubnetID.String() + "/" + spec.EndpointID.Name)
+	}
+	pruned := map[string]string{}
+	for _, target := range r.deletions.Targets {
+		if target.Err == nil {
+			pruned[key(target.Spec)] = target.Spec.EndpointID.ResourceGroupName
+		}
+	}
+	var problems entryProblems
+	for i, spec := range specs {
+		if group, ok := pruned[key(spec)]; ok && !r.statesGroup(i) {
+			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" in the entry to keep the endpoint, or "resourceGroup: %[2]s" to move it`,
 				group, spec.EndpointID.ResourceGroupName))
 		}
 	}

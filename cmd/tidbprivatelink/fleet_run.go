@@ -56,7 +56,10 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 			return nil, err
 		}
 	}
-	return r, r.checkEmptyFields(specs)
+	if err := r.checkEmptyFields(specs); err != nil {
+		return nil, err
+	}
+	return r, r.checkPrunedRelocation(specs)
 }
 
 // readable returns the specs that may be connected, and the index of each in the file.

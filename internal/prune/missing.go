@@ -12,6 +12,29 @@ import (
 // services caches the endpoint services that a plan has read.
 type services map[endpoint.NodeGroupID]endpoint.ServiceSnapshot
 
+func (s services) get(ctx context.Context, client *endpoint.Client, group endpoint.NodeGroupID) (endpoint.ServiceSnapshot, error) {
+	if _, ok := s[group]; !ok {
+		service, err := client.Service(ctx, group, nil)
+		if err != nil {
+			return endpoint.ServiceSnapshot{}, err
+		}
+		s[group] = service.Snapshot()
+	}
+	return s[group], nil
+}
+
+// registeredAt reports whether a registration is known to be at a node group, which may be the default one.
+func (f Fleet) registeredAt(ctx context.Context, r registration, group endpoint.NodeGroupID, known services) bool {
+	if group.Cluster != r.ClusterID {
+		return false
+	}
+	if group.ID == "" {
+		service, _ := known.get(ctx, f.Client, group) // a failure costs only a needless warning
+		group = service.NodeGroup
+	}
+	return group.ID == r.TidbNodeGroupID
+}
+
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
 // omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it.
 func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, known services) (bool, error) {
@@ -33,16 +56,13 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 	if !moved && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
 		return false, nil
 	}
-	if _, ok := known[group]; !ok {
-		service, err := f.Client.Service(ctx, group, nil)
-		if errors.Is(err, endpoint.ErrNotFound) {
-			return false, nil // the registration is deleted with its cluster
-		} else if err != nil {
-			return false, err
-		}
-		known[group] = service.Snapshot()
+	service, err := known.get(ctx, f.Client, group)
+	if errors.Is(err, endpoint.ErrNotFound) {
+		return false, nil // the registration is deleted with its cluster
+	} else if err != nil {
+		return false, err
 	}
-	return !endpoint.Judge(endpoint.Spec{}, known[group], endpoint.EndpointSnapshot{
+	return !endpoint.Judge(endpoint.Spec{}, service, endpoint.EndpointSnapshot{
 		ProvisioningState: e.ProvisioningState, ServiceID: e.Connections[0].ServiceID, ConnectionStatus: e.Connections[0].Status,
 		Connection: endpoint.Connection{ID: r.PrivateEndpointConnectionID},
 	}).Described, nil

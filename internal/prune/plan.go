@@ -67,6 +67,8 @@ type Plan struct {
 type orphan struct {
 	privatelink.PrivateEndpointID
 	NodeGroup endpoint.NodeGroupID
+	// Reused means that another endpoint has the resource ID, or that the fleet is about to create one.
+	Reused bool
 }
 
 // Deletions returns the number of targets that would be deleted.
@@ -82,9 +84,9 @@ func (p Plan) Deletions() (n int) {
 // Plan finds the endpoints that the fleet owns and no longer lists. It searches the subscriptions of
 // the scope and those in which TiDB Cloud lists an endpoint, and changes nothing.
 func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
-	listed, clusters, groups := map[string]bool{}, map[string]bool{}, map[ResourceGroup]need{}
+	listed, clusters, groups := map[string]endpoint.NodeGroupID{}, map[string]bool{}, map[ResourceGroup]need{}
 	for _, spec := range scope.Listed {
-		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = true, true, required
+		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = spec.NodeGroup, true, required
 	}
 	if scope.Cluster != "" {
 		clusters[scope.Cluster] = true
@@ -124,9 +126,12 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 				return Plan{}, err
 			}
 		}
-		// A listed endpoint that is missing is about to be re-created, but only at a cluster of the file.
-		if _, reused := found[id]; orphaned && (reused || scope.DeleteListed || !listed[id] || !clusters[r.ClusterID]) {
-			plan.Orphans = append(plan.Orphans, orphan{r.id, endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}})
+		_, exists := found[id]
+		entry, isListed := listed[id]
+		kept := isListed && !scope.DeleteListed
+		// Re-creating a listed endpoint replaces its registration, but only at the entry's node group.
+		if orphaned && (exists || !kept || !f.registeredAt(ctx, r, entry, services)) {
+			plan.Orphans = append(plan.Orphans, orphan{r.id, endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}, exists || kept})
 		}
 		if !orphaned {
 			addresses[id] = r.PrivateIPAddress
@@ -138,12 +143,13 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(found)) {
+		_, isListed := listed[id]
 		switch e := found[id]; {
 		case !f.owns(e):
-			if listed[id] && scope.DeleteListed {
+			if isListed && scope.DeleteListed {
 				plan.Adopted = append(plan.Adopted, e.ID)
 			}
-		case listed[id] && !scope.DeleteListed:
+		case isListed && !scope.DeleteListed:
 			plan.Kept++
 		default:
 			target := Target{Spec: specOf(e), Address: addresses[id], Tags: e.Tags}
