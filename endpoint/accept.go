@@ -41,8 +41,6 @@ func (e *Endpoint) register(ctx context.Context) error {
 	}, nil)
 	if err == nil {
 		e.setConnection(newConnection(wire))
-		e.mu.Lock()
-		defer e.mu.Unlock()
 		e.identify()
 		return nil
 	}

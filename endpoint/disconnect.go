@@ -111,8 +111,6 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 		run.recorded = known.registration
 	}
 	if err = run.finish(ctx); err == nil && goal.keeps {
-		e.mu.Lock()
-		defer e.mu.Unlock()
 		e.identify()
 	}
 	return run, err

@@ -1,6 +1,10 @@
 package endpoint
 
-import "github.com/tidb-azure/tidbprivatelink/privatelink"
+import (
+	"cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
 
 // identity is what the caller of an [Endpoint] has seen of it. The caller may keep the value for long,
 // and somebody else may reuse the name in that time.
@@ -9,23 +13,26 @@ type identity struct {
 	registration string
 }
 
-// identify makes the last read the endpoint's identity, unless that read found nothing. The caller
-// holds the lock.
-func (e *Endpoint) identify() {
-	if s := e.snapshot; s.ProvisioningState != "" {
-		e.known = identity{s.SubnetID, s.Connection.ID}
-	} else if s.Connection.ID != "" {
-		e.known.registration = s.Connection.ID
+// after returns the identity that a read shows. A read that found nothing leaves it unchanged.
+func (id identity) after(read EndpointSnapshot) identity {
+	if read.ProvisioningState != "" {
+		return identity{read.SubnetID, read.Connection.ID}
 	}
+	return identity{id.subnet, cmp.Or(read.Connection.ID, id.registration)}
+}
+
+// identify makes the last read the endpoint's identity.
+func (e *Endpoint) identify() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.known = e.known.after(e.snapshot)
 }
 
 // beginCall prepares the endpoint for a call that may come long after the previous one, and returns its identity.
 func (e *Endpoint) beginCall() identity {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.endingSeen = false; e.known == (identity{}) {
-		e.identify()
-	}
+	e.endingSeen, e.known = false, cmp.Or(e.known, e.known.after(e.snapshot))
 	return e.known
 }
 
@@ -41,16 +48,17 @@ func (id identity) restrict(g goal) goal {
 		switch {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
-			return ActionNone, id.replaced(e, "is in subnet "+e.SubnetID.String()+", not "+id.subnet.String())
+			return ActionNone, nameReused(e, "is in subnet "+e.SubnetID.String()+", not "+id.subnet.String())
 		case !inUse && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
-			return ActionNone, id.replaced(e, "was created after registration "+id.registration+" lost its endpoint")
+			return ActionNone, nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
 		}
 		return action, err
 	}
 	return g
 }
 
-func (identity) replaced(e EndpointSnapshot, how string) error {
+// nameReused returns the error for a call that has found a successor of its endpoint.
+func nameReused(e EndpointSnapshot, how string) error {
 	return advise(&Error{
 		Op: "check endpoint", Origin: OriginAzure, Resource: e.ID.String(), Err: ErrMismatch,
 		Found: "the private endpoint that now has this name " + how + ", so nothing was changed",

@@ -28,11 +28,11 @@ import (
 //
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the endpoint ID changes before a stored result shows the endpoint, that
-// endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an endpoint gets no response
-// or a server error, and the ID changes before a read shows the endpoint, any endpoint that matches
-// the former spec counts as the one that was created. If no registration was recorded for a former ID,
-// a registration that has this ID and no private endpoint is deleted. Unless the spec has a complete
-// EndpointID, a subnet in another resource group changes the ID too.
+// endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an
+// endpoint gets no response or a server error, and the ID changes before a read shows the endpoint,
+// any endpoint that matches the former spec counts as the one that was created. If no registration was
+// recorded for a former ID, a registration that has this ID and no private endpoint is deleted. Unless
+// the spec has a complete EndpointID, a subnet in another resource group changes the ID too.
 //
 // The state of a removal contains reads that found no endpoint. If you connect the endpoint again and
 // the result of that call is lost, another removal with the old state can miss the new endpoint. To

@@ -74,9 +74,9 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 
 // own stores a list of records, and warns if the oldest do not fit.
 func (s *removalState) own(list []ownedEndpoint) {
-	const forgotten = "older endpoints were not deleted, because the state records only the last 8. Run an audit to find them"
-	if s.Owned = list[:min(len(list), maxOwned)]; len(list) > maxOwned && !strings.Contains(s.Warning, forgotten) {
-		s.warn(forgotten)
+	const warning = "older endpoints were not deleted, because the state records only the last 8. Run an audit to find them"
+	if s.Owned = list[:min(len(list), maxOwned)]; len(list) > maxOwned && !strings.Contains(s.Warning, warning) {
+		s.warn(warning)
 	}
 }
 

@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// retirements contains the IDs of registrations whose endpoint was deleted so recently that stale reads
-// of both clouds can still show it as ready. Each ID maps to the time when that risk ends. A client
-// keeps them for all of its calls, and fleets and reconciliations save those of their own runs.
+// retirements contains the IDs of registrations whose endpoint was deleted so recently that stale
+// reads of both clouds can still show it as ready. Each ID maps to the time when that risk ends. A
+// client keeps them, and the network interfaces of deleted endpoints, for all of its calls. Fleets and
+// reconciliations save those of their own runs.
 type retirements map[string]time.Time
 
 // retiredFor allows for reads that lag by ConfirmAfter and are then shared for as long again.
