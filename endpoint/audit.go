@@ -36,9 +36,9 @@ const defaultInterval = time.Minute
 // to Azure.
 const maxSecondLooks = 200
 
-// maxVerdictAge is how old a second look may be when the audit ends, for example after throttling. It
-// is less than the 5 minutes that an endpoint takes to become Active (documented).
-const maxVerdictAge = 4 * time.Minute
+// maxVerdictAge is how old a second look may be when the audit ends, for example after throttling. With
+// the lag of that read, it is less than the 5 minutes that an endpoint takes to become Active (documented).
+const maxVerdictAge = 5*time.Minute - defaultConfirmAfter - maxListAge
 
 // Audit looks for what was left behind or is broken: private endpoints that lead to
 // an endpoint service of TiDB Cloud but are not registered there, registrations

@@ -2,7 +2,6 @@ package endpoint
 
 import (
 	"context"
-	"errors"
 )
 
 // DisconnectOptions are the optional settings of [Client.Disconnect].
@@ -93,36 +92,4 @@ func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
 	defer end(&err)
 	_, err = e.toward(ctx, disconnecting())
 	return err
-}
-
-// toward refreshes the endpoint and runs until the goal is reached.
-func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
-	if !e.service.Snapshot().identified() { // it was read before it had a resource ID to compare with
-		if err := e.service.refresh(ctx); err != nil && !errors.Is(err, ErrNotFound) {
-			return nil, err
-		}
-	}
-	known := e.beginCall()
-	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
-	if err != nil {
-		return nil, err
-	}
-	if goal.registrationOnly {
-		run.recorded = known.registration
-	}
-	if err = run.finish(ctx); err == nil && goal.keeps {
-		e.identify()
-	}
-	return run, err
-}
-
-// run refreshes the endpoint and returns a run that goes on from there.
-func (e *Endpoint) run(ctx context.Context, spec Spec, goal goal) (*run, error) {
-	client := e.service.client
-	run := &run{client: client, source: client, spec: spec, goal: goal, service: e.service, endpoint: e, located: true, memory: memory{Started: true}}
-	run.Unproven = goal.registrationOnly && e.Snapshot().Connection.Status.registered()
-	if err := run.heed(ctx, run.refresh); err != nil || !goal.removes {
-		return run, err
-	}
-	return run, run.heed(ctx, run.findElsewhere)
 }

@@ -11,14 +11,15 @@ import (
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
 	registration string
+	registered   bool // it was seen accepted, and no removal has finished since
 }
 
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
 func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
-		return identity{read.SubnetID, read.Connection.ID}
+		return identity{read.SubnetID, read.Connection.ID, read.Connection.Status.registered()}
 	}
-	return identity{id.subnet, cmp.Or(read.Connection.ID, id.registration)}
+	return identity{id.subnet, cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered()}
 }
 
 // identify makes the last read the endpoint's identity.
@@ -36,6 +37,20 @@ func (e *Endpoint) beginCall() identity {
 	return e.known
 }
 
+// identified returns the last read, or an error if that read showed a successor in another subnet.
+func (e *Endpoint) identified() (EndpointSnapshot, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0 {
+		return e.snapshot, e.known.inOtherSubnet(e.snapshot)
+	}
+	return e.snapshot, nil
+}
+
+func (id identity) inOtherSubnet(e EndpointSnapshot) error {
+	return nameReused(e, "is in subnet "+e.SubnetID.String()+", not "+id.subnet.String())
+}
+
 // restrict returns a goal that leaves a successor of the identified endpoint alone.
 func (id identity) restrict(g goal) goal {
 	rules := g.rules
@@ -48,7 +63,7 @@ func (id identity) restrict(g goal) goal {
 		switch {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
-			return ActionNone, nameReused(e, "is in subnet "+e.SubnetID.String()+", not "+id.subnet.String())
+			return ActionNone, id.inOtherSubnet(e)
 		case !inUse && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
 			return ActionNone, nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
 		}

@@ -52,7 +52,9 @@ func (f *fleet) remove(m *member) {
 		owned.Other = &t.Spec
 	}
 	removal := f.start(spec, standing{Removing: true, Owned: owned}, m)
-	removal.Deleted = m.TakenBack.deletions() // not those of an earlier replacement or cleanup
+	if m.Removing || !m.replacing() || m.TakenBack != nil {
+		removal.Deleted = m.TakenBack.deletions() // not those of a finished replacement or a cleanup
+	}
 	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
 }
 

@@ -30,7 +30,9 @@ func (r *run) act(ctx context.Context, action Action) error {
 		r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
 	}
 	if err == nil {
-		r.Refused = doubt{}
+		if r.Refused = (doubt{}); (action == ActionCreateEndpoint || action == ActionAccept) && r.Begun.has(action) {
+			r.Deleted = tried{} // any replacement is complete
+		}
 		return nil
 	}
 	r.Begun.set(action, false)
@@ -247,8 +249,8 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 // has created the endpoint. Azure allows one creation at a time.
 func (r *run) createRefused(ctx context.Context, err error) error {
 	refused := wrap(opConnect, r.endpoint.id.String(), explainCreation(err, r.service.Snapshot().Region))
-	if r.refreshAzure(ctx) != nil {
-		return refused
+	if r.refreshAzure(ctx) != nil || rejected(err) && r.client.seen.isRetired(r.endpoint.Snapshot().NetworkInterfaceID) {
+		return refused // a stale read may show the endpoint that this client has deleted
 	}
 	switch r.endpoint.Snapshot().ProvisioningState {
 	case "", privatelink.ProvisioningStateFailed, privatelink.ProvisioningStateCanceled:

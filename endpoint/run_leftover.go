@@ -16,7 +16,7 @@ func (r *run) withLeftovers(err error) error {
 		return err
 	}
 	deleting := r.Action == ActionDeleteEndpoint || r.Action == ActionUnregister || r.Refused.Conclusion == string(ActionDeleteEndpoint)
-	if !r.goal.removes && (!r.goal.keeps || !r.Replacing && !deleting) {
+	if !r.goal.removes && (!r.goal.keeps || !r.replacing() && !deleting) {
 		return err
 	}
 	e := r.endpoint.Snapshot()
@@ -37,6 +37,12 @@ func (r *run) withLeftovers(err error) error {
 		first = "wait a minute" // the remedy was only to call again
 	}
 	return advise(&told, first+"; then delete the endpoint again[ with {Client.Disconnect}]")
+}
+
+// replacing reports whether a run that connects may have deleted something and has not replaced it yet.
+// A run that follows a failure or a changed spec knows that only from its history.
+func (r *run) replacing() bool {
+	return r.Replacing || r.Deleted != tried{} && !r.Begun.create && !r.Begun.accept
 }
 
 // withNote adds a clause to what an error reports.

@@ -76,3 +76,28 @@ func TestReleaseAfterAThrottledAndLostReplacement(t *testing.T) {
 		})
 	}
 }
+
+// A replacement deletes the registration. The endpoint is then removed, in a step that cannot read Azure.
+// The deletion has begun and has not failed, so Release is rejected.
+func TestReleaseAfterARemoveDuringAReplacementIsRejected(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := rejectedWithReplacement(t)
+		d.finish(d.attemptUntilDeletion(), time.Now())
+		d.running = false
+		if d.release() == nil {
+			t.Fatal("Release was accepted before Remove")
+		}
+		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Minute}))
+		d.remove()
+		d.stepOnce()
+		if d.release() != nil {
+			return
+		}
+		d.settle()
+		time.Sleep(time.Hour)
+		if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
+			t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
+		}
+	})
+}

@@ -96,6 +96,7 @@ func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) 
 	if elsewhere != nil {
 		d.warnOf(elsewhere, byName)
 	}
+	s.reportOtherClusters(ctx, &d)
 	return d
 }
 

@@ -60,3 +60,18 @@ func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id pri
 		}
 	}
 }
+
+// reportOtherClusters adds a warning to d for each registration of its endpoint at another cluster. That
+// is what remains if the cluster is mistyped and the private endpoint is already gone.
+func (s *session) reportOtherClusters(ctx context.Context, d *deletion) {
+	all, err := s.everywhere(ctx)
+	if err != nil && !errors.Is(err, endpoint.ErrPermission) {
+		d.warnings = append(d.warnings, fmt.Sprintf("other clusters could not be searched (error code %s); if the endpoint is registered with another cluster, pass its ID with --cluster", errorCode(err)))
+	}
+	for _, c := range all {
+		if c.NodeGroup.Cluster != d.spec.NodeGroup.Cluster && strings.EqualFold(c.EndpointID, d.spec.EndpointID.String()) {
+			d.inDoubt = true
+			d.warnings = append(d.warnings, fmt.Sprintf("%s is registered with another cluster; to delete it, pass --cluster %s --node-group %s", c.EndpointID, c.NodeGroup.Cluster, c.NodeGroup.ID))
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -57,6 +58,31 @@ func TestDisconnectWarnsIfOtherNodeGroupsCannotBeListed(t *testing.T) {
 		warnings, err := f.disconnect(names{}, id)
 		if f.refusal(err); err == nil && len(warnings) == 0 && f.hasRegistration("orders") {
 			t.Error("the command succeeded without a warning, but the registration remains")
+		}
+	})
+}
+
+// A deletion stopped after the Azure side, and the user finishes it with a mistyped cluster ID. The
+// registration remains, so the command must fail or warn.
+func TestDisconnectWithAnUnknownClusterReportsTheRemainingRegistration(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id := f.connect(names{}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		if !f.hasRegistration("orders") {
+			t.Fatal("the registration disappeared with the private endpoint")
+		}
+		r := f.run("disconnect " + id + " --cluster 123 --yes -q -o json")
+		if r.code == exitFailed && strings.Contains(r.log, f.s.defaults.cluster) {
+			return // the error names the cluster that has the registration
+		}
+		if r.code != exitDone {
+			t.Fatalf("%+v", r)
+		}
+		var view disconnectView
+		f.check(json.Unmarshal([]byte(r.out), &view))
+		if view.Disconnected && !strings.Contains(r.log, `"warning"`) {
+			t.Errorf("got %+v without a warning, but the registration remains", view)
 		}
 	})
 }

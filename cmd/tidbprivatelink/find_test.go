@@ -119,3 +119,22 @@ func TestOffered(t *testing.T) {
 		}
 	})
 }
+
+// The profile has a resource group, and the user connects one endpoint twice. The second subnet ID has
+// its subscription in upper case. Azure ignores case, so there must be only one endpoint.
+func TestCaseOfTheSubscriptionDoesNotDuplicateAnEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.s.defaults.resourceGroup = "apps"
+		d := f.s.defaults
+		for _, subnet := range []string{d.subnet, strings.Replace(d.subnet, d.subscription, strings.ToUpper(d.subscription), 1)} {
+			spec, err := names{}.findOrNew(t.Context(), f.s, wish{subnet: subnet}, "orders")
+			f.check(err)
+			_, err = f.s.connectInFleet(t.Context(), spec)
+			f.check(err)
+		}
+		if ids := f.inAzure("orders"); len(ids) != 1 {
+			t.Errorf("got %q, want one endpoint", ids)
+		}
+	})
+}

@@ -127,3 +127,81 @@ func TestPruningWithAShortTimeout(t *testing.T) {
 		}
 	})
 }
+
+// While a pruning run waits at its prompt, a colleague deletes the endpoint and later creates it again
+// with the fleet's file. The run must keep the new endpoint, however long its name is.
+func TestPruningKeepsAnEndpointThatWasRecreatedAfterThePlan(t *testing.T) {
+	for length, name := range map[string]string{"short": strings.Repeat("b", 39), "long": strings.Repeat("b", 40)} {
+		t.Run(length, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a", name))
+				r := f.planFleet(shop("a"))
+				_, err := f.disconnect(names{}, name)
+				f.check(err)
+				time.Sleep(5 * time.Minute)
+				f.applyFleet(shop("a", name))
+				_, err = r.apply(t.Context())
+				if f.refusal(err); len(f.inAzure(name)) == 0 {
+					t.Error("the run deleted an endpoint that its plan did not show")
+				}
+			})
+		})
+	}
+}
+
+// An endpoint is handed over a minute before pruning starts, and Azure's reads lag. The user interrupts
+// the run while Azure throttles the ownership check. The command must not tell the user to delete
+// the endpoint with disconnect, which ignores the ownership tags.
+func TestPruningInterruptedBeforeTheOwnershipCheckDoesNotAdviseDeleting(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "given"))
+		id := f.onlyID("given")
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		_, err := f.s.azure.BeginUpdatePrivateEndpointTags(t.Context(), id, map[string]string{ownertag.Fleet: "billing", ownertag.Cluster: f.s.defaults.cluster}, nil)
+		f.check(err)
+		time.Sleep(time.Minute)
+		r := f.planFleet(shop("a"))
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: "privateEndpoints/given", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, Times: -1,
+		}))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		time.AfterFunc(confirmAfter+30*time.Second, cancel)
+		d, err := r.apply(ctx)
+		if err == nil || ctx.Err() == nil || len(f.inAzure("given")) == 0 {
+			t.Fatalf("got %v, want an interruption that keeps the endpoint", err)
+		}
+		for _, warning := range d.warnings {
+			if strings.Contains(warning, "to finish the deletion, run: "+name+" disconnect "+id.String()) {
+				t.Errorf("the command advises deleting the other fleet's endpoint: %s", warning)
+			}
+		}
+	})
+}
+
+// The user deletes a fleet's endpoint in Azure and moves its entry to another cluster. Azure still lists
+// the old endpoint when the fleet starts. The new endpoint's tag must name the new cluster, or the fleet
+// can never delete it.
+func TestMovedEntryIsTaggedWithItsNewClusterAfterAStaleList(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.applyFleet(shop("a", "b"))
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+		time.Sleep(5 * time.Minute)
+		_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("b"), nil)
+		f.check(err)
+		for len(f.inAzure("b")) > 0 {
+			time.Sleep(time.Second)
+		}
+		time.Sleep(30 * time.Second)
+		d, err := f.planFleet(shop("a", "b\n  cluster: '"+second+"'")).apply(t.Context())
+		f.check(err)
+		time.Sleep(time.Hour)
+		e, err := f.s.azure.GetPrivateEndpoint(t.Context(), f.onlyID("b"), nil)
+		f.check(err)
+		if got := ownertag.Value(e.Tags, ownertag.Cluster); got != second {
+			t.Errorf("the endpoint connects to cluster %s, but its tag is %s; the warnings are %q", second, got, d.warnings)
+		}
+	})
+}

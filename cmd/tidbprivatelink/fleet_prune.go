@@ -191,22 +191,22 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 		view := r.viewDeletion(targets[i], err)
 		view.Deleted = err == nil
 		views = append(views, view)
-		var begun *endpoint.Error
-		switch {
-		case ctx.Err() == nil:
+		var failure *endpoint.Error
+		interrupted := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)) || errors.Is(err, endpoint.ErrTemporary))
+		if ctx.Err() == nil {
 			r.record(whereTarget(targets[i]), err, problems)
-		case !errors.As(err, &begun): // deleted, or skipped
-		case !errors.Is(err, ctx.Err()) && !errors.Is(err, context.Cause(ctx)) && !errors.Is(err, endpoint.ErrTemporary):
-			// The deletion failed before the interruption, possibly because the endpoint is somebody else's now.
+		} else if errors.As(err, &failure) && !interrupted {
 			r.warnings = append(r.warnings, view.String())
-		default:
+		}
+		// A deletion that has not begun may not have passed the check of the tags, which disconnect skips.
+		if err != nil && !errors.Is(err, endpoint.ErrMismatch) && r.session.progress.fleet.deleted[strings.ToLower(view.ID)] {
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
 			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}
 			if id := groups[spec.NodeGroup]; id != "" {
 				line = append(line, "--node-group", id)
 			}
-			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s was interrupted, so the endpoint's registration may remain; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
+			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s did not finish, so the endpoint's registration may remain; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
 		}
 	}
 	return views

@@ -382,7 +382,7 @@ func TestInterruptedPruningDoesNotAdviseDeletingAnotherFleetsEndpoint(t *testing
 		if deletion := d.data.(fleetView).Deletions[0]; !strings.Contains(deletion.Error, "tag changed") {
 			t.Fatalf("got %+v, want a refusal", deletion)
 		}
-		if all := strings.Join(d.warnings, "\n"); !strings.Contains(all, "tag changed") || !strings.Contains(all, "the deletion of slow was interrupted") {
+		if all := strings.Join(d.warnings, "\n"); !strings.Contains(all, "tag changed") || !strings.Contains(all, "the deletion of slow did not finish") {
 			t.Errorf("got warnings %q, want the refusal and the unfinished deletion", d.warnings)
 		}
 		for _, warning := range d.warnings {

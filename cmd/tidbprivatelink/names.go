@@ -67,7 +67,7 @@ func (n names) endpointID(d defaults, subnet privatelink.SubnetID, text string) 
 	if id.SubscriptionID == "" && subnet != (privatelink.SubnetID{}) {
 		// Azure wants both in one subscription, which is the only one to have the group.
 		id.SubscriptionID = subnet.SubscriptionID
-		if subnet.SubscriptionID != d.subscription {
+		if !strings.EqualFold(subnet.SubscriptionID, d.subscription) {
 			id.ResourceGroupName = cmp.Or(id.ResourceGroupName, subnet.ResourceGroupName)
 		}
 	}

@@ -87,7 +87,7 @@ func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, 
 	if !exists {
 		// If the list was stale and the endpoint does exist, it may be somebody else's.
 		spec.UpdateTags = false
-	} else if group := nodeGroupOf(existing); group.Cluster != "" {
+	} else if group := nodeGroupOf(existing); group.Cluster == spec.NodeGroup.Cluster && (group.ID == "" || spec.NodeGroup.ID == "" || group.ID == spec.NodeGroup.ID) {
 		// The file may spell the same name or node group differently by now.
 		tags[ownertag.Fleet], tags[ownertag.Cluster] = ownertag.Value(existing.Tags, ownertag.Fleet), ownertag.Value(existing.Tags, ownertag.Cluster)
 	}

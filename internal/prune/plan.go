@@ -38,6 +38,8 @@ type Target struct {
 	Warnings []string
 	// Err is the reason why the endpoint must not be deleted, or nil.
 	Err error
+
+	networkInterfaceID string
 }
 
 // ErrOtherCluster is the error of a Target whose cluster is outside the Scope.
@@ -152,7 +154,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		case isListed && !scope.DeleteListed:
 			plan.Kept++
 		default:
-			target := Target{Spec: specOf(e), Address: addresses[id], Tags: e.Tags}
+			target := Target{Spec: specOf(e), Address: addresses[id], Tags: e.Tags, networkInterfaceID: e.NetworkInterfaceID}
 			if cluster := target.Spec.NodeGroup.Cluster; cluster == "" {
 				target.Err = errNoCluster
 			} else if !inScope(cluster) {

@@ -3,6 +3,7 @@ package regression
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -146,4 +147,101 @@ func TestOldHandleSparesANeighborsEndpoint(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Another team uses the name of a disconnected endpoint in another subnet, and WaitUntilActive on the first
+// team's Endpoint reports the mismatch. Without a Refresh, ConnectionString must not return the other team's host.
+func TestConnectionStringAfterAMismatch(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, theirs := w.disconnectedHandle()
+		host := w.connect(theirs).Connection.Host
+		if err := ep.WaitUntilActive(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			t.Fatal("WaitUntilActive does not report the mismatch:", err)
+		}
+		text, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		if !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if strings.Contains(text, host) {
+			t.Error("the deleted endpoint has a connection string with the host name of another subnet's endpoint")
+		}
+	})
+}
+
+// The cluster of an Endpoint is deleted. Delete must skip the side that is gone and remove the private
+// endpoint. An ErrNotFound looks as if nothing were left.
+func TestDeleteAfterTheClusterWasDeleted(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		_, err = w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		err = ep.Delete(t.Context(), nil) //nolint:staticcheck // still supported
+		if !errors.Is(err, endpoint.ErrNotFound) {
+			check(t, err)
+		}
+		if left := w.remains(); left != "" {
+			t.Errorf("Delete leaves %s, and returns: %v", left, err)
+		}
+	})
+}
+
+// An endpoint is accepted and then deleted in Azure, while TiDB Cloud's reads lag by 100 seconds. The first
+// Unregister runs out of time. The second must not report success while the registration remains.
+func TestRepeatedUnregisterStillConfirms(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+		w.createInAzure(w.Spec, w.ServiceID)
+		ep := w.handle(w.Client)
+		check(t, ep.Accept(t.Context(), nil))
+		registration := ep.Snapshot().Connection.ID
+		w.deleteInAzure(w.Spec.EndpointID)
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if err := ep.Unregister(ctx, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatal("Unregister was not interrupted:", err)
+		}
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.stateOf(registration) != "" {
+			t.Errorf("Unregister succeeded, and the registration is %s", w.stateOf(registration))
+		}
+	})
+}
+
+// The client disconnects an endpoint with a custom interface name and creates it again. Azure still holds the
+// name and rejects the creation, and the next read comes from a replica that shows the deleted endpoint.
+// CreateEndpoint must not return that endpoint.
+func TestRejectedCreationDoesNotReviveADeletedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		w.connect(w.Spec)
+		w.Simulator.HoldEndpointNames(20 * time.Minute)
+		stale, rejected := w.rememberReady(), false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if body, ok := stale.bodies[r.URL.String()]; ok && rejected && r.Method == http.MethodGet && r.URL.Host == "management.azure.com" && time.Now().Before(stale.until) {
+				return answer(r, http.StatusOK, body)
+			}
+			rejected = rejected || r.Method == http.MethodPut
+			return w.Simulator.Do(r)
+		})
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		stale.lagFor(110 * time.Second)
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		_, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.CodeChangeNotApplied) {
+			check(t, err)
+		}
+		if err == nil && len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Error("CreateEndpoint succeeded, and there is no private endpoint")
+		}
+	})
 }

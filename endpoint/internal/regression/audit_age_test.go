@@ -1,0 +1,46 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// An endpoint is accepted just before an audit, while reads lag by 110 seconds. The second read of another
+// candidate is throttled for less than four minutes. By then the endpoint works, so it is not safe to delete.
+func TestAuditCountsReadLagInTheAgeOfAVerdict(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second, Steady: true}})
+		specs, _ := several(w.Spec, 2)
+		for _, spec := range specs {
+			w.startCreating(spec)
+			time.Sleep(time.Hour)
+		}
+		created, err := w.Azure.GetPrivateEndpoint(t.Context(), specs[0].EndpointID, nil)
+		check(t, err)
+		registration := w.register(specs[0], created.PrivateIPAddress)
+		time.Sleep(40 * time.Second)
+		refusals := 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, specs[1]) && refusals < 4 {
+				refusals++
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		if state := w.stateOf(registration); state != "ACTIVE" {
+			t.Fatal("when the audit ends, the registration is", state)
+		}
+		for _, f := range audit.Findings {
+			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+			}
+		}
+	})
+}
