@@ -19,11 +19,10 @@ import (
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
 	before := r.endpoint.Snapshot()
-	err := action.info().send(r, ctx)
+	var unsure bool // a rejection can follow an attempt whose response was lost
+	err := action.info().send(r, pipeline.CaptureUnsure(ctx, &unsure))
 	_, limited := limitedUntil(err)
-	// If the pipeline may retry a request, a rejection can follow an attempt whose response was lost.
-	retried := action == ActionUnregister && !pipeline.IsOnce(ctx) && (errors.Is(err, ErrTemporary) || errors.Is(err, ErrAuthentication))
-	if (action == ActionDeleteEndpoint || action == ActionUnregister) && (retried || !limited && !rejected(err)) {
+	if (action == ActionDeleteEndpoint || action == ActionUnregister) && (unsure || !limited && !rejected(err)) {
 		r.Deleted.set(action, true)
 		r.retire(before.Connection.ID)
 		// Only a registered endpoint can be ready, so the interface need not be saved.
@@ -249,7 +248,7 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 // has created the endpoint. Azure allows one creation at a time.
 func (r *run) createRefused(ctx context.Context, err error) error {
 	refused := wrap(opConnect, r.endpoint.id.String(), explainCreation(err, r.service.Snapshot().Region))
-	if r.refreshAzure(ctx) != nil || rejected(err) && r.client.seen.isRetired(r.endpoint.Snapshot().NetworkInterfaceID) {
+	if r.refreshAzure(ctx) != nil || rejected(err) && r.client.seen.isRetired(r.endpoint.Snapshot().NetworkInterfaceID, r.outcome.oldest) {
 		return refused // a stale read may show the endpoint that this client has deleted
 	}
 	switch r.endpoint.Snapshot().ProvisioningState {

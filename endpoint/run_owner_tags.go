@@ -11,7 +11,7 @@ import (
 // handed it over to another named fleet, and writing the ownership tags would take it back.
 func (r *run) tagsForExisting(ctx context.Context) map[string]string {
 	tags := maps.Clone(r.spec.Tags)
-	if ownertag.FromContext(ctx) != "" {
+	if _, ok := ownertag.FromContext(ctx); ok {
 		maps.DeleteFunc(tags, func(name, _ string) bool { return ownertag.Reserved(name) })
 	}
 	return tags
@@ -23,7 +23,7 @@ func (r *run) keepOwnerTags(ctx context.Context) {
 	e := r.endpoint
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if ownertag.FromContext(ctx) == "" || !r.goal.keeps || e.snapshot.ProvisioningState == "" {
+	if _, ok := ownertag.FromContext(ctx); !ok || !r.goal.keeps || e.snapshot.ProvisioningState == "" {
 		return
 	}
 	r.successorTags = map[string]string{}
@@ -37,7 +37,8 @@ func (r *run) keepOwnerTags(ctx context.Context) {
 
 // requireOwnerTag returns an error if a named fleet is about to remove an endpoint that it no longer owns.
 func (r *run) requireOwnerTag(ctx context.Context) error {
-	fleet, e := ownertag.FromContext(ctx), r.endpoint
+	fleet, _ := ownertag.FromContext(ctx)
+	e := r.endpoint
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if fleet == "" || !r.goal.removes || e.snapshot.ProvisioningState == "" || ownertag.Owns(fleet, e.tags) {

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"cmp"
 	"maps"
 	"time"
 )
@@ -44,8 +45,8 @@ func (r *run) retire(registration string) {
 // isRetired reports whether a read shows a registration or a private endpoint that was just deleted.
 // An endpoint that the run has created can have the same interface name as its predecessor.
 func (r *run) isRetired(e EndpointSnapshot) bool {
-	seen := &r.client.seen
-	return seen.isRetired(e.Connection.ID) || seen.isRetired(e.NetworkInterfaceID) && (!r.Begun.create || uniqueInterface(e.NetworkInterfaceID))
+	seen, readAt := &r.client.seen, cmp.Or(r.outcome.oldest, time.Now())
+	return seen.isRetired(e.Connection.ID, readAt) || seen.isRetired(e.NetworkInterfaceID, readAt) && (!r.Begun.create || uniqueInterface(e.NetworkInterfaceID))
 }
 
 // retire records the ID of a registration or a network interface.
@@ -65,8 +66,9 @@ func (s *sightings) retire(id string, until time.Time) {
 	s.retired[id] = later(s.retired[id], until)
 }
 
-func (s *sightings) isRetired(id string) bool {
+// isRetired reports whether a read that started at the given time may be older than the deletion.
+func (s *sightings) isRetired(id string, readAt time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.retired[id].After(time.Now())
+	return s.retired[id].After(readAt)
 }

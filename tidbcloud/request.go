@@ -71,6 +71,9 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 	if op.unsure != nil {
 		*op.unsure = req.OperationValue(&mayHaveRun{})
 	}
+	if op.method == http.MethodDelete && req.OperationValue(&mayHaveRun{}) {
+		pipeline.SetUnsure(ctx)
+	}
 	var final *missingError
 	if errors.As(err, &final) {
 		resp, err = final.resp, nil

@@ -11,10 +11,15 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 )
 
+// setsOwner reports whether the user has passed an ownership tag.
+func setsOwner(spec endpoint.Spec) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(spec.Tags)), ownertag.Reserved)
+}
+
 // withOwner adds the ownership tags of an existing endpoint to a spec that may replace it, so that the
 // replacement stays in its fleet. It returns that fleet, or "". Ownership tags in the spec take precedence.
 func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (_ endpoint.Spec, fleet string, err error) {
-	if spec.MaxReplacements <= 0 || slices.ContainsFunc(slices.Collect(maps.Keys(spec.Tags)), ownertag.Reserved) {
+	if spec.MaxReplacements <= 0 || setsOwner(spec) {
 		return spec, "", nil
 	}
 	m := prune.Fleet{Client: s.client, Azure: s.azure, TiDB: s.tidb}.Members(ctx, []endpoint.Spec{spec})[0]
@@ -23,11 +28,14 @@ func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (_ endpoint
 
 // connectInFleet connects an endpoint without taking it out of the fleet that owns it.
 func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endpoint.Endpoint, error) {
+	if !setsOwner(spec) {
+		ctx = ownertag.NewContext(ctx, "")
+	}
 	spec, fleet, err := s.withOwner(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
-	ep, err := s.client.Connect(ownertag.NewContext(ctx, fleet), spec, nil)
+	ep, err := s.client.Connect(ctx, spec, nil)
 	if err != nil && fleet != "" && (ctx.Err() != nil || s.progress.deleted) {
 		// The tags disappear with the private endpoint, so another run cannot read them.
 		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add --tag %s --tag %s",

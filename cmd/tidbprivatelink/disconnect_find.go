@@ -46,6 +46,7 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	case errors.As(err, &unnamed):
 		if d, err = n.searchDeletion(ctx, s, w, id); err == nil && d.spec.EndpointID.Name == "" {
 			s.reportOtherNodeGroups(ctx, &d, id, true)
+			s.reportOtherClusters(ctx, &d, id, true)
 		}
 		return d, err
 	case err != nil:
@@ -96,7 +97,7 @@ func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) 
 	if elsewhere != nil {
 		d.warnOf(elsewhere, byName)
 	}
-	s.reportOtherClusters(ctx, &d)
+	s.reportOtherClusters(ctx, &d, d.spec.EndpointID, byName)
 	return d
 }
 

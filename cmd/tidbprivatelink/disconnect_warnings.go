@@ -52,7 +52,7 @@ func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id pri
 				break
 			}
 			for _, c := range page.PrivateEndpointConnections {
-				if strings.EqualFold(c.EndpointID, id.String()) || byName && strings.EqualFold(lastSegment(c.EndpointID), id.Name) {
+				if refersTo(c.EndpointID, id, byName) {
 					d.inDoubt = true
 					d.warnings = append(d.warnings, fmt.Sprintf("%s is registered at another node group of the cluster; to delete it, pass that resource ID with --node-group %s", c.EndpointID, other))
 				}
@@ -61,17 +61,22 @@ func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id pri
 	}
 }
 
-// reportOtherClusters adds a warning to d for each registration of its endpoint at another cluster. That
-// is what remains if the cluster is mistyped and the private endpoint is already gone.
-func (s *session) reportOtherClusters(ctx context.Context, d *deletion) {
+// reportOtherClusters adds a warning to d for each registration of id, or with byName of its name, at
+// a cluster other than the selected one.
+func (s *session) reportOtherClusters(ctx context.Context, d *deletion, id privatelink.PrivateEndpointID, byName bool) {
 	all, err := s.everywhere(ctx)
 	if err != nil && !errors.Is(err, endpoint.ErrPermission) {
 		d.warnings = append(d.warnings, fmt.Sprintf("other clusters could not be searched (error code %s); if the endpoint is registered with another cluster, pass its ID with --cluster", errorCode(err)))
 	}
 	for _, c := range all {
-		if c.NodeGroup.Cluster != d.spec.NodeGroup.Cluster && strings.EqualFold(c.EndpointID, d.spec.EndpointID.String()) {
+		if c.NodeGroup.Cluster != d.spec.NodeGroup.Cluster && refersTo(c.EndpointID, id, byName) {
 			d.inDoubt = true
-			d.warnings = append(d.warnings, fmt.Sprintf("%s is registered with another cluster; to delete it, pass --cluster %s --node-group %s", c.EndpointID, c.NodeGroup.Cluster, c.NodeGroup.ID))
+			d.warnings = append(d.warnings, fmt.Sprintf("%s is registered with another cluster; to delete it, pass that resource ID with --cluster %s --node-group %s", c.EndpointID, c.NodeGroup.Cluster, c.NodeGroup.ID))
 		}
 	}
+}
+
+// refersTo reports whether a registration's endpoint ID is id or, with byName, has its name.
+func refersTo(registered string, id privatelink.PrivateEndpointID, byName bool) bool {
+	return strings.EqualFold(registered, id.String()) || byName && strings.EqualFold(lastSegment(registered), id.Name)
 }

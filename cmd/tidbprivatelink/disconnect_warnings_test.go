@@ -86,3 +86,38 @@ func TestDisconnectWithAnUnknownClusterReportsTheRemainingRegistration(t *testin
 		}
 	})
 }
+
+// An endpoint of a second cluster was deleted in Azure. The user has a default cluster and subscription,
+// but no resource group, and disconnects the endpoint by name. The command deletes nothing, so it must
+// search the other clusters and warn about the registration.
+func TestDisconnectByNameAloneReportsARegistrationAtAnotherCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.connect(names{cluster: second}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		f.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+		warnings, err := f.disconnect(names{}, "orders")
+		f.check(err)
+		if f.hasRegistration("orders") && !strings.Contains(strings.Join(warnings, "\n"), second) {
+			t.Errorf("the registration remains at cluster %s, but the warnings are %q", second, warnings)
+		}
+	})
+}
+
+// The endpoint belongs to a second cluster and is in another resource group than the default one. The user
+// disconnects it by name and forgets --cluster. The command deletes nothing, so it must point to the endpoint.
+func TestDisconnectByNameReportsAnEndpointInAnotherGroupAndCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.connect(names{cluster: second, resourceGroup: "apps"}, "orders")
+		r := f.run("disconnect orders --yes -q -o json")
+		if r.code != exitDone && r.code != exitFailed {
+			t.Fatalf("%+v", r)
+		}
+		if !strings.Contains(r.log, "/resourceGroups/apps/") {
+			t.Errorf("the endpoint remains in resource group apps, but the command does not mention it: %+v", r)
+		}
+	})
+}

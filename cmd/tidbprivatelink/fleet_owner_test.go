@@ -205,3 +205,49 @@ func TestMovedEntryIsTaggedWithItsNewClusterAfterAStaleList(t *testing.T) {
 		}
 	})
 }
+
+// The user hands a broken endpoint over to a fleet, and replaces it while Azure still returns the old
+// tags. The new endpoint must belong to the fleet, or pruning would leave it behind.
+func TestReplacementKeepsAnOwnerThatWasJustSet(t *testing.T) {
+	const entry = "endpoints: [{endpoint: orders, maxReplacements: 1}]"
+	for way, replace := range map[string]func(*fixture){
+		"connect": func(f *fixture) {
+			spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, "orders")
+			f.check(err)
+			_, err = f.s.connectInFleet(f.t.Context(), spec)
+			f.check(err)
+		},
+		"unnamed fleet": func(f *fixture) { f.applyFleet(entry) },
+	} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.check(f.sim.RejectConnection(f.connect(names{}, "orders"), "by mistake"))
+				time.Sleep(time.Hour)
+				f.handOverWithLag("orders", "shop")
+				replace(f)
+				f.wantOwner("orders", "shop")
+			})
+		})
+	}
+}
+
+// handOverWithLag makes Azure's reads lag by 90 seconds, hands an endpoint over to a fleet, and waits 15 seconds.
+func (f *fixture) handOverWithLag(name, fleet string) {
+	f.t.Helper()
+	f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+	time.Sleep(5 * time.Minute)
+	tags := map[string]string{ownertag.Fleet: fleet, ownertag.Cluster: f.s.defaults.cluster}
+	_, err := f.s.azure.BeginUpdatePrivateEndpointTags(f.t.Context(), f.onlyID(name), tags, nil)
+	f.check(err)
+	time.Sleep(15 * time.Second)
+}
+
+// wantOwner waits until reads are current, and checks which fleet owns an endpoint.
+func (f *fixture) wantOwner(name, fleet string) {
+	f.t.Helper()
+	time.Sleep(time.Hour)
+	e, err := f.s.azure.GetPrivateEndpoint(f.t.Context(), f.onlyID(name), nil)
+	if f.check(err); !ownertag.Owns(fleet, e.Tags) {
+		f.t.Errorf("%s has the tags %v, want it to belong to fleet %q", name, e.Tags, fleet)
+	}
+}

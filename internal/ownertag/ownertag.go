@@ -39,15 +39,15 @@ func Owns(fleet string, tags map[string]string) bool {
 
 type fleetKey struct{}
 
-// NewContext returns a context in which package endpoint acts for a named fleet. It then writes the
-// reserved tags only when it creates an endpoint, keeps those of an endpoint that it replaces, and
-// removes only endpoints that the fleet owns.
+// NewContext returns a context in which package endpoint respects the reserved tags. It then writes
+// them only when it creates an endpoint, and keeps those of an endpoint that it replaces. If fleet is
+// not "", it also removes only endpoints that this fleet owns.
 func NewContext(ctx context.Context, fleet string) context.Context {
 	return context.WithValue(ctx, fleetKey{}, fleet)
 }
 
-// FromContext returns the fleet that was passed to [NewContext], or "".
-func FromContext(ctx context.Context) string {
-	fleet, _ := ctx.Value(fleetKey{}).(string)
-	return fleet
+// FromContext returns the fleet that was passed to [NewContext], and reports whether ctx came from there.
+func FromContext(ctx context.Context) (fleet string, ok bool) {
+	fleet, ok = ctx.Value(fleetKey{}).(string)
+	return fleet, ok
 }

@@ -6,7 +6,6 @@
 package prune
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -72,11 +71,7 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 // ConnectAll connects the specs of members. Unlike a direct call of [endpoint.Client.ConnectAll], it
 // never writes the ownership tags to an endpoint that exists.
 func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.ConnectAllOptions) iter.Seq[endpoint.ConnectAllResult] {
-	name := f.Name
-	for _, spec := range specs { // a fleet without a name acts for the owners of what it replaces
-		name = cmp.Or(name, ownertag.Value(spec.Tags, ownertag.Fleet))
-	}
-	return f.Client.ConnectAll(ownertag.NewContext(ctx, name), specs, options)
+	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
 }
 
 func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool) Member {

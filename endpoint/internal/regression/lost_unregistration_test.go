@@ -1,0 +1,117 @@
+package regression
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func laggingBy(lag time.Duration) simulator.Options {
+	return simulator.Options{ReadLag: simulator.ReadLag{Azure: lag, TiDBCloud: lag, Steady: true}}
+}
+
+// interruptUnregister lets a client delete the testbed's registration, and interrupts it after the given time.
+func (w testbed) interruptUnregister(ep *endpoint.Endpoint, after time.Duration) {
+	w.t.Helper()
+	ctx, cancel := context.WithTimeout(w.t.Context(), after)
+	defer cancel()
+	if err := ep.Unregister(ctx, nil); err == nil || w.deletions() != 1 {
+		w.t.Fatal("Unregister was not interrupted after its deletion:", err)
+	}
+}
+
+// The client deletes a registration, and reads lag by 90 seconds. Its next Connect gets stale reads, and
+// Azure then throttles the read of the network interface. Connect must still confirm the stale reads.
+func TestThrottledConnectStillDistrustsADeletedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, laggingBy(90*time.Second))
+		refusals := 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if refusals > 0 && strings.Contains(r.URL.Path, "/networkInterfaces/") {
+				refusals--
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		})
+		ep, err := client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		w.interruptUnregister(ep, 30*time.Second)
+		refusals = 4
+		switch again, err := client.Connect(t.Context(), w.Spec, nil); {
+		case err == nil && !w.works(again.Snapshot()):
+			t.Error("Connect reports a registration as ready that the client has deleted")
+		case err != nil && !errors.Is(err, endpoint.ErrUnusable):
+			t.Fatal(err)
+		}
+	})
+}
+
+// losingUnregistrationSlowly returns a client whose first unregistration takes effect, but times out
+// without a response. By the time of the retry, the registration is gone, which TiDB Cloud reports with 403.
+func (w testbed) losingUnregistrationSlowly() *endpoint.Client {
+	check(w.t, w.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: http.StatusForbidden}))
+	lost := false
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err != nil || lost || r.Method != http.MethodDelete || !strings.Contains(r.URL.Host, "tidbapi") {
+			return response, err
+		}
+		lost = true
+		select {
+		case <-time.After(61 * time.Second):
+		case <-r.Context().Done():
+		}
+		return nil, errors.Join(io.ErrUnexpectedEOF, response.Body.Close())
+	})
+}
+
+// The response to an unregistration is lost, its retry gets 403, and reads lag by 110 seconds. The client
+// has deleted the registration, so its next Connect must not report it as ready.
+func TestConnectAfterALostUnregistrationWhoseRetryIsDenied(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, laggingBy(110*time.Second))
+		client := w.losingUnregistrationSlowly()
+		ep, err := client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		w.interruptUnregister(ep, 90*time.Second)
+		switch again, err := client.Connect(t.Context(), w.Spec, nil); {
+		case err == nil && !w.works(again.Snapshot()):
+			t.Error("Connect reports a registration as ready that the client has deleted")
+		case err != nil && !errors.Is(err, endpoint.ErrUnusable):
+			t.Fatal(err)
+		}
+	})
+}
+
+// Disconnect deletes the registration of a rejected endpoint. The response is lost, the retry gets 403,
+// and reads lag by 110 seconds. The error must not claim that nothing was deleted.
+func TestErrorAfterALostUnregistrationWhoseRetryIsDenied(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, laggingBy(110*time.Second))
+		w.connect(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 210*time.Second)
+		defer cancel()
+		err := w.losingUnregistrationSlowly().Disconnect(ctx, w.Spec, nil)
+		if err == nil || w.deletions() != 1 {
+			t.Fatal("Disconnect was not interrupted after its first deletion:", err)
+		}
+		if strings.Contains(err.Error(), "nothing was deleted") {
+			t.Error("only the private endpoint remains, and the error is:", err)
+		}
+	})
+}
