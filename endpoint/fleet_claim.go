@@ -18,7 +18,7 @@ type claim struct {
 	Registration string `json:",omitempty"`
 	// Named means that the node group is known not to be the cluster's default one.
 	Named bool `json:",omitempty"`
-	// Unproven is when the member sent a creation with an unknown outcome; zero once a read has shown the endpoint.
+	// Unproven is when the member last sent a creation with an unknown outcome; zero once a read has shown the endpoint.
 	Unproven time.Time `json:",omitzero"`
 	// Other is another spec at the same node group that may describe the endpoint, if Spec does not.
 	Other *Spec `json:",omitempty"`
@@ -106,9 +106,9 @@ func (m *member) updateClaim() {
 			next.Registration = m.Owned.Registration
 		}
 		if earlier := m.Owned; !v.exists {
-			next.Unproven = time.Now()
+			next.Unproven = m.createdAt
 			if earlier.Group == group && sameShape(earlier.Spec, m.spec) {
-				next.Unproven, next.Other = cmp.Or(earlier.Unproven, next.Unproven), earlier.Other
+				next.Other = earlier.Other
 			} else if earlier.Group == group {
 				next.Other = &earlier.Spec // a stale read may have hidden its endpoint
 			}
@@ -125,11 +125,14 @@ func (m *member) narrowClaim(now situation) {
 	if m.Owned.Group == "" || owned.CustomNetworkInterfaceName != "" || m.blind() || errors.Is(m.err, ErrTemporary) {
 		return
 	}
+	sent := m.Owned.Unproven
+	if !sent.IsZero() && m.azureRead.Sub(sent) < m.client.confirmAfter() {
+		return // a stale read may hide a new endpoint, whose interface is not known
+	}
 	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
 	if replaced && (now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0) {
 		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
-		sent := m.Owned.Unproven
-		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() && m.azureRead.Sub(sent) >= m.client.confirmAfter() {
+		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() {
 			m.Owned = claim{Former: m.Owned.Former} // no read has ever shown the endpoint, so its creation had no effect
 		}
 	}

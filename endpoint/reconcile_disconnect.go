@@ -29,8 +29,8 @@ import (
 // The state knows only what the stored results show. If the result of the call that creates an
 // endpoint is lost and the endpoint ID changes before a stored result shows the endpoint, that
 // endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an
-// endpoint gets no response or a server error, and the ID changes before a read shows the endpoint,
-// any endpoint that matches the former spec counts as the one that was created. If no registration was
+// endpoint gets no response or a server error, any endpoint that matches that spec counts as the one
+// that was created, until Reconcile has read the endpoint or confirmed its absence. If no registration was
 // recorded for a former ID, a registration that has this ID and no private endpoint is deleted. Unless
 // the spec has a complete EndpointID, a subnet in another resource group changes the ID too.
 //
@@ -54,7 +54,8 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	if slices.Contains(state.Removed, spec.key()) {
 		// A call of Reconcile whose result was lost may have created the endpoint again.
 		_, err := c.azure.GetPrivateEndpoint(pipeline.Once(ctx), spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-		if !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
+		corrected := state.RemovedFrom != NodeGroupID{} && state.RemovedFrom != spec.NodeGroup && spec.validateNames() == nil
+		if corrected || !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
 			state.Removed = slices.DeleteFunc(slices.Clone(state.Removed), func(key string) bool { return key == spec.key() })
 		}
 	}
@@ -82,6 +83,8 @@ type removalState struct {
 	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
 	Removed []string `json:",omitempty"`
 	Warning string   `json:",omitempty"`
+	// RemovedFrom is the node group from which the spec's endpoint was deleted, if it was not in Owned.
+	RemovedFrom NodeGroupID `json:",omitzero"`
 	// Moved is the spec's key if its endpoint was deleted at another node group. Only a registration
 	// can be left at the spec's node group, so a failure there is a warning.
 	Moved string `json:",omitempty"`
@@ -140,7 +143,10 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		run.recorded = owned.Registration
 	}
 	if state.Removing != target.fingerprint() {
-		state = state.restart(target)
+		earlier := state
+		if state = state.restart(target); earlier.Removing != "" && earlier.about(target) {
+			state.History, state.Result.Endpoint = earlier.History, earlier.Result.Endpoint // for errors, which say what remains
+		}
 		state.Removing, state.Memory.Shown = target.fingerprint(), owned != nil && owned.Interface != ""
 	}
 	state, err = run.reconcile(ctx, state, stateless)
@@ -168,7 +174,9 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		case owned != nil && target.key() == spec.key() && !owned.atGroupOf(spec):
 			state.Moved = spec.key()
 		default:
-			state.Removed = append(slices.Clip(state.Removed), target.key())
+			if state.Removed = append(slices.Clip(state.Removed), target.key()); owned == nil {
+				state.RemovedFrom = spec.NodeGroup
+			}
 		}
 	case owned == nil && state.Moved == spec.key() && err != nil && ctx.Err() == nil && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication):
 		state.warn("a registration may remain in " + spec.NodeGroup.String() + ": " + problem(err))

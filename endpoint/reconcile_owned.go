@@ -3,6 +3,7 @@ package endpoint
 import (
 	"cmp"
 	"strings"
+	"time"
 )
 
 // ownedEndpoint is Reconcile's record of an endpoint that a spec has described.
@@ -13,6 +14,8 @@ type ownedEndpoint struct {
 	Default      bool   `json:",omitempty"` // the spec asked for the default node group
 	// Cleanup means that only the registration is left. Any private endpoint with this ID is somebody else's.
 	Cleanup bool `json:",omitempty"`
+	// Missing is when a read first missed an endpoint that no read has ever shown.
+	Missing time.Time `json:",omitzero"`
 }
 
 // maxOwned bounds the size of a state.
@@ -70,6 +73,23 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		}
 	}
 	return list
+}
+
+// withoutIneffective drops the records of creations that had no effect. They have no network interface,
+// and so would match somebody else's endpoint at any later time.
+func (r *run) withoutIneffective(owned []ownedEndpoint) (kept []ownedEndpoint) {
+	e := r.endpoint.Snapshot()
+	for _, o := range owned {
+		neverShown := o.Interface == "" && o.Registration == "" && !o.Cleanup
+		missed := o.Spec.key() == r.spec.key() && !r.azureRead.IsZero() && (e.ProvisioningState == "" || len(e.fromSpec(o.Spec)) > 0)
+		if neverShown && missed {
+			if o.Missing = cmp.Or(o.Missing, r.azureRead); r.azureRead.Sub(o.Missing) >= r.client.confirmAfter() {
+				continue
+			}
+		}
+		kept = append(kept, o)
+	}
+	return kept
 }
 
 // own stores a list of records, and warns if the oldest do not fit.

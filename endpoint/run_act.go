@@ -186,7 +186,9 @@ func (r *run) beginCreate(ctx context.Context) error {
 		}
 	}
 	poller, err := r.sendCreate(ctx, snapshot, parameters)
-	r.created = r.created || !rejected(err)
+	if !rejected(err) {
+		r.created, r.createdAt = true, time.Now()
+	}
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound) && snapshot.ProvisioningState != "":
 		r.Begun.create = false // the endpoint to repair is gone

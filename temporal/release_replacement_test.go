@@ -1,11 +1,13 @@
 package temporal
 
 import (
+	"errors"
 	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -100,4 +102,53 @@ func TestReleaseAfterARemoveDuringAReplacementIsRejected(t *testing.T) {
 			t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
 		}
 	})
+}
+
+// An endpoint was deleted in Azure, and its re-creation is throttled once. The next step creates it and
+// deletes the old registration. Release is rejected or reported, even if the result of that step is lost.
+func TestReleaseAfterAThrottledAndLostRecreation(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"finished": false, "lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := drive(t)
+				wanted := d.clouds.Spec
+				wanted.MaxReplacements = 1
+				d.setSpec(wanted)
+				d.settle()
+				poller, err := d.clouds.Azure.BeginDeletePrivateEndpoint(t.Context(), d.ids[0], nil)
+				d.must(err)
+				_, err = poller.PollUntilDone(t.Context(), nil)
+				d.must(err)
+				d.must(d.clouds.Simulator.InjectFault(simulator.Fault{
+					Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, Code: "TooManyRequests", RetryAfter: time.Minute,
+				}))
+				d.accept(change{LookAll: true})
+				before := d.deletions()
+				out := d.attempt()
+				for ; d.deletions() == before; out = d.attempt() {
+					if out.Step.Working == 0 {
+						t.Fatal("no step deleted the registration")
+					}
+					d.finish(out, time.Now())
+					time.Sleep(time.Until(out.Step.Next))
+				}
+				if lost {
+					d.lose()
+				} else {
+					d.finish(out, time.Now())
+					d.running = false
+				}
+				if err = d.release(); errors.Is(err, endpoint.ErrInvalidArgument) {
+					return
+				}
+				d.must(err)
+				d.settle()
+				time.Sleep(time.Hour)
+				if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
+					t.Errorf("Release was accepted in the middle of a replacement, and the status is %q; the private endpoint is %s", status, now.PrivateEndpoints[0].ConnectionStatus)
+				}
+			})
+		})
+	}
 }

@@ -115,7 +115,8 @@ func (s *sequence) mayHaveReplaced(m endpoint.FleetMember) bool {
 		specs = append(specs, s.specs[:strings.Count(taken, callSet)]...)
 	}
 	deciding := []endpoint.Action{endpoint.ActionConfirm, endpoint.ActionUnregister, endpoint.ActionDeleteEndpoint}
-	suspect := slices.Contains(deciding, m.Action) || errors.Is(m.Err, endpoint.ErrUnusable)
+	onlyRegistered := m.Endpoint.ProvisioningState == "" && m.Endpoint.Connection.ID != ""
+	suspect := slices.Contains(deciding, m.Action) || onlyRegistered || errors.Is(m.Err, endpoint.ErrUnusable)
 	return suspect && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 })
 }
 

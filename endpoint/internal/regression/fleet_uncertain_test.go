@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -71,4 +72,81 @@ func TestFailedSecondCreationKeepsTheMembersClaim(t *testing.T) {
 			w.wantRemoveToDeleteEverything(fleet)
 		})
 	}
+}
+
+// refuseCreations lets Azure answer every creation with a server error until the faults are cleared.
+func (w testbed) refuseCreations() {
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+}
+
+// loseCreationWhileAzureLags takes steps until Azure has created an endpoint. The response to that
+// creation is lost, and reads of Azure lag by 30 seconds.
+func (w testbed) loseCreationWhileAzureLags(fleet *endpoint.Fleet) {
+	w.t.Helper()
+	check(w.t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 30 * time.Second, Steady: true}))
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindLoseReply}))
+	fleet.LookNow()
+	for next := stepOnce(w.t, w.Client, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) == 0; next = stepOnce(w.t, w.Client, fleet) {
+		if next.IsZero() {
+			w.t.Fatal("the fleet creates nothing")
+		}
+		time.Sleep(time.Until(next))
+	}
+}
+
+// wantRemovedAfterSet sets a spec, and then requires that Remove deletes the member's endpoint.
+func (w testbed) wantRemovedAfterSet(fleet *endpoint.Fleet, spec endpoint.Spec) {
+	w.t.Helper()
+	check(w.t, fleet.Set(spec))
+	finishSaved(w.t, w.Client, fleet)
+	fleet.Remove(spec.ID())
+	finishSaved(w.t, w.Client, fleet)
+	if len(w.Simulator.Snapshot().PrivateEndpoints) != 0 {
+		var err error
+		if m, ok := fleet.Member(spec.ID()); ok {
+			err = m.Err
+		}
+		w.t.Errorf("the member's own endpoint remains, and its error is: %v", err)
+	}
+}
+
+// A creation takes effect but gets no response, and the subnet changes while Azure lags. Remove deletes
+// the member's endpoint, also if an earlier creation failed with a server error.
+func TestEarlierFailedCreationDoesNotExpireTheClaimOfALostOne(t *testing.T) {
+	t.Parallel()
+	for _, failedBefore := range []bool{false, true} {
+		bubble(t, fmt.Sprint("failed before ", failedBefore), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			changed := w.Spec
+			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+			fleet := fleetOf(t, w.Spec)
+			if failedBefore {
+				w.refuseCreations()
+				finishSaved(t, w.Client, fleet)
+				w.Simulator.ClearFaults()
+			}
+			time.Sleep(time.Hour)
+			w.loseCreationWhileAzureLags(fleet)
+			w.wantRemovedAfterSet(fleet, changed)
+		})
+	}
+}
+
+// A member's endpoint is deleted in Azure. Its re-creation takes effect but gets no response, and the
+// subnet changes while Azure lags. Remove deletes the endpoint that the member has created.
+func TestLostRecreationIsNotTiedToThePredecessorsInterface(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		changed := spec
+		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		fleet := fleetOf(t, spec)
+		finishSaved(t, w.Client, fleet)
+		w.deleteInAzure(spec.EndpointID)
+		time.Sleep(time.Hour)
+		w.loseCreationWhileAzureLags(fleet)
+		w.wantRemovedAfterSet(fleet, changed)
+	})
 }

@@ -1,0 +1,72 @@
+package regression
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// Azure fails every creation. The spec then gets a subnet that does not exist, and a day of reads shows
+// no endpoint. A neighbor then uses the name in the first subnet. The finalizer leaves that endpoint alone.
+func TestFinalizerSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.refuseCreations()
+		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "")
+		w.Simulator.ClearFaults()
+		changed := w.Spec
+		changed.SubnetID.Name = "missing"
+		for range 24 {
+			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state)
+			time.Sleep(time.Hour)
+		}
+		theirs := w.connect(w.Spec)
+		state = w.callUntilError((*endpoint.Client).Reconcile, changed, state)
+		if result, err := w.finalized(changed, state); !w.works(theirs) {
+			t.Errorf("the finalizer has deleted a neighbor's working endpoint, and returns %v, %q", err, result.Message)
+		}
+	})
+}
+
+// Only a registration is left. A removal with the wrong cluster finds nothing, so the caller corrects
+// the cluster and calls again with the stored state. The registration is deleted or reported.
+func TestFinalizerWithACorrectedClusterDeletesTheRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		wrong, _ := w.another(simulator.Cluster{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		_, state := w.callUntil((*endpoint.Client).ReconcileDisconnect, wrong, "", endpoint.ActionNone)
+		w.wantNothingSilentlyLeft(w.finalized(w.Spec, state))
+	})
+}
+
+// The finalizer has deleted the private endpoint when the spec's subnet changes and TiDB Cloud has an
+// outage. The error names the registration that remains, as it does without the change.
+func TestFinalizerErrorNamesTheRegistrationAfterASpecChange(t *testing.T) {
+	t.Parallel()
+	for _, edited := range []bool{false, true} {
+		bubble(t, fmt.Sprint("edited ", edited), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec, state := w.Spec, w.reconciled(w.Spec, "")
+			registration := w.Simulator.Snapshot().Connections[0].ID
+			_, state = w.callUntil((*endpoint.Client).ReconcileDisconnect, spec, state, endpoint.ActionDeleteEndpoint)
+			time.Sleep(time.Minute)
+			if edited {
+				spec.SubnetID.Name = "other"
+			}
+			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+			if _, err := w.finalized(spec, state); err == nil || !strings.Contains(err.Error(), "registration "+registration) {
+				t.Errorf("%s remain, but the error is: %v", w.remains(), err)
+			}
+		})
+	}
+}
