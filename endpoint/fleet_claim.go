@@ -130,11 +130,15 @@ func (m *member) narrowClaim(now situation) {
 		return // a stale read may hide a new endpoint, whose interface is not known
 	}
 	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
-	if replaced && (now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0) {
+	missing := now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0
+	switch {
+	case replaced && missing:
 		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
 		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() {
 			m.Owned = claim{Former: m.Owned.Former} // no read has ever shown the endpoint, so its creation had no effect
 		}
+	case replaced && !sent.IsZero():
+		owned.CustomNetworkInterfaceName, m.Owned.Unproven = lastSegment(now.endpoint.NetworkInterfaceID), time.Time{}
 	}
 }
 

@@ -75,14 +75,18 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 	return list
 }
 
-// withoutIneffective drops the records of creations that had no effect. They have no network interface,
-// and so would match somebody else's endpoint at any later time.
-func (r *run) withoutIneffective(owned []ownedEndpoint) (kept []ownedEndpoint) {
+// resolveCreations updates the records of creations with an unknown outcome. They have no network
+// interface, and so would match somebody else's endpoint at any later time. It completes a record whose
+// endpoint was read, and drops one whose endpoint has been missing for ConfirmAfter.
+func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 	e := r.endpoint.Snapshot()
 	for _, o := range owned {
 		neverShown := o.Interface == "" && o.Registration == "" && !o.Cleanup
-		missed := o.Spec.key() == r.spec.key() && !r.azureRead.IsZero() && (e.ProvisioningState == "" || len(e.fromSpec(o.Spec)) > 0)
-		if neverShown && missed {
+		switch {
+		case !neverShown || o.Spec.key() != r.spec.key() || r.azureRead.IsZero():
+		case e.ProvisioningState != "" && len(e.fromSpec(o.Spec)) == 0:
+			o.Interface, o.Missing = lastSegment(e.NetworkInterfaceID), time.Time{}
+		default:
 			if o.Missing = cmp.Or(o.Missing, r.azureRead); r.azureRead.Sub(o.Missing) >= r.client.confirmAfter() {
 				continue
 			}

@@ -176,7 +176,7 @@ func (r *run) snapshotState(last reconcileState) reconcileState {
 	}
 	state.Memory.Unsure, state.Memory.Trouble = false, doubt{} // the next call reads before it changes anything
 	if !r.goal.removes {
-		state.own(r.claim(r.withoutIneffective(state.Owned)))
+		state.own(r.claim(r.resolveCreations(state.Owned)))
 	}
 	return state
 }

@@ -76,7 +76,10 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	case connection.Status.Acceptable():
 		registration = ""
 	}
+	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
 	switch {
+	case gone && confirming && !r.Begun.remove:
+		return "the last read did not find the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
 	case gone && registration == "":
 		return "the private endpoint has been deleted in Azure, and no registration was listed", false
 	case gone, deleted && e.ProvisioningState == privatelink.ProvisioningStateDeleting && registration != "":

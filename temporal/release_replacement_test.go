@@ -1,8 +1,10 @@
 package temporal
 
 import (
+	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -151,4 +153,44 @@ func TestReleaseAfterAThrottledAndLostRecreation(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A long step takes a spec that allows a replacement, begins that replacement, and is lost. A later Set
+// withdraws the permission. Release stays rejected, or the status reports the half-deleted endpoint.
+func TestReleaseAfterALostReplacementAndASetIsRejectedOrReported(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		wanted, slow := d.clouds.Spec, d.clouds.Spec
+		d.setSpec(wanted)
+		d.settle()
+		d.must(d.clouds.Simulator.RejectConnection(d.ids[0].String(), "rejected"))
+		d.accept(change{LookAll: true})
+		d.settle()
+		wanted.MaxReplacements, slow.EndpointID.Name = 1, "slow"
+		d.setSpec(wanted)
+		d.setSpec(slow)
+		d.newWorker(func(r *http.Request) (*http.Response, error) {
+			for i := 0; i < 240 && d.deletions() == 0 && strings.HasSuffix(r.URL.Path, "/slow"); i++ {
+				time.Sleep(time.Second) // slow responses for another member keep the step running
+			}
+			return d.clouds.Simulator.Do(r)
+		})
+		d.begin()
+		resolve := func(context.Context, string) (*endpoint.Client, error) { return d.worker, nil }
+		_, err := run(t, resolve, stepInput{Config: Config{MaxStep: 5 * time.Minute}, Fleet: d.Fleet, Changes: d.taken})
+		d.must(err)
+		if d.lose(); d.deletions() == 0 {
+			t.Fatal("the lost step did not begin the replacement")
+		}
+		if d.release() == nil {
+			t.Fatal("Release was accepted directly after the lost step")
+		}
+		if d.setSpec(d.clouds.Spec); d.release() != nil {
+			return
+		}
+		if d.settle(); d.status(time.Time{}).Failed == 0 {
+			t.Errorf("a half-deleted endpoint was released, and the status is %q", d.status(time.Time{}))
+		}
+	})
 }

@@ -41,7 +41,7 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 	switch {
 	case call == callRelease: // the fleet forgets the endpoint
 		s.calls, s.specs, s.withdrawn = call, nil, s.withdrawn || len(s.specs) > 0
-	case call == callSet && repeats && sameEndpoint(s.specs[len(s.specs)-1], spec):
+	case call == callSet && repeats && sameEndpoint(s.specs[len(s.specs)-1], spec) && !s.hidesReplacement(spec):
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)
@@ -49,6 +49,12 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 	case call == callRemove || !strings.HasSuffix(s.calls, strings.Repeat(callLost, maxLost)):
 		s.calls += call
 	}
+}
+
+// hidesReplacement reports whether overwriting the last spec would hide that a lost step was allowed
+// to replace the endpoint.
+func (s *sequence) hidesReplacement(spec endpoint.Spec) bool {
+	return strings.HasSuffix(s.calls, callLost) && s.specs[len(s.specs)-1].MaxReplacements > 0 && spec.MaxReplacements == 0
 }
 
 // sameEndpoint reports whether two specs describe the same endpoint, apart from settings such as tags.

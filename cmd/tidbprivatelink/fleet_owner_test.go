@@ -251,3 +251,24 @@ func (f *fixture) wantOwner(name, fleet string) {
 		f.t.Errorf("%s has the tags %v, want it to belong to fleet %q", name, e.Tags, fleet)
 	}
 }
+
+// An endpoint at a second node group is handed over with the command in the manual, whose cluster tag
+// has no node group. Somebody deletes it in Azure after pruning has made its plan. Pruning must
+// delete the registration, fail or warn.
+func TestPruningReportsARegistrationAtANodeGroupThatTheTagOmits(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		group := f.secondNodeGroup()
+		f.connect(names{nodeGroup: group}, "billing")
+		f.setTags("billing", map[string]string{ownertag.Fleet: "shop", ownertag.Cluster: f.s.defaults.cluster})
+		f.applyFleet(shop("orders", "billing\n  nodeGroup: '"+group+"'"))
+		time.Sleep(time.Hour)
+
+		run := f.planFleet(shop("orders"))
+		f.deleteInAzure(f.onlyID("billing"))
+		d, err := run.apply(t.Context())
+		time.Sleep(time.Hour)
+		if err == nil && !strings.Contains(strings.Join(d.warnings, "\n"), "billing") && f.hasRegistration("billing") {
+			t.Errorf("the registration remains, but pruning reported deleted=%t without a warning", d.data.(fleetView).Deletions[0].Deleted)
+		}
+	})
+}

@@ -206,7 +206,7 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 			if id := groups[spec.NodeGroup]; id != "" {
 				line = append(line, "--node-group", id)
 			}
-			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s did not finish, so the endpoint's registration may remain; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
+			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s did not finish, so the private endpoint or its registration may remain, and another run may not find it; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
 		}
 	}
 	return views

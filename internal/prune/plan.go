@@ -118,7 +118,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	if plan.Unsearched, err = f.search(ctx, found, groups); err != nil {
 		return Plan{}, err
 	}
-	addresses, services := map[string]string{}, services{}
+	current, services := map[string]registration{}, services{}
 	for _, r := range registrations {
 		id, orphaned := key(r.id), false
 		// A cluster leaves the scope with its last entry, but the resource group often stays.
@@ -136,7 +136,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 			plan.Orphans = append(plan.Orphans, orphan{r.id, endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}, exists || kept})
 		}
 		if !orphaned {
-			addresses[id] = r.PrivateIPAddress
+			current[id] = r
 		}
 	}
 	if scope.DeleteListed {
@@ -154,7 +154,10 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		case isListed && !scope.DeleteListed:
 			plan.Kept++
 		default:
-			target := Target{Spec: specOf(e), Address: addresses[id], Tags: e.Tags, networkInterfaceID: e.NetworkInterfaceID}
+			target := Target{Spec: specOf(e), Address: current[id].PrivateIPAddress, Tags: e.Tags, networkInterfaceID: e.NetworkInterfaceID}
+			if group := &target.Spec.NodeGroup; group.ID == "" && group.Cluster == current[id].ClusterID {
+				group.ID = current[id].TidbNodeGroupID // a tag that was set by hand may omit it
+			}
 			if cluster := target.Spec.NodeGroup.Cluster; cluster == "" {
 				target.Err = errNoCluster
 			} else if !inScope(cluster) {

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -80,6 +81,58 @@ func TestErrorOfAReplacementWhileAzureLags(t *testing.T) {
 		}
 		if strings.Contains(err.Error(), "nothing was deleted") {
 			t.Errorf("the private endpoint was deleted, but the error is: %v", err)
+		}
+	})
+}
+
+// Disconnect is still confirming that a connection is Rejected when one read misses the private endpoint
+// and the context ends. No deletion was sent, so the error must not say that the endpoint is deleted.
+func TestErrorAfterOneMissedReadClaimsNoDeletion(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 62*time.Second)
+		defer cancel()
+		time.AfterFunc(45*time.Second, func() { w.missOnce(w.Spec) })
+		err := w.process().Disconnect(ctx, w.Spec, nil)
+		if !errors.Is(err, context.DeadlineExceeded) || w.deletions() > 0 {
+			t.Fatalf("got %v after %d deletions, want a timeout before any deletion", err, w.deletions())
+		}
+		if strings.Contains(err.Error(), "has been deleted in Azure") {
+			t.Errorf("the private endpoint remains, but the error says: %v", err)
+		}
+	})
+}
+
+// Azure reports that the deletion has failed, the next read misses the private endpoint, and then Azure
+// is unavailable. The error must not say that the endpoint is deleted.
+func TestErrorAfterAFailedDeletionAndAMissedRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
+		var sent, missed bool
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			sent = sent || r.Method == http.MethodDelete
+			switch {
+			case !sent || !readsEndpoint(r, w.Spec):
+				return w.Simulator.Do(r)
+			case missed:
+				return answer(r, http.StatusServiceUnavailable, `{"error":{"code":"ServiceUnavailable","message":"try later"}}`)
+			}
+			missed = true
+			return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+		})
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.ErrTemporary) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Fatalf("got %v, want a temporary error and a remaining endpoint", err)
+		}
+		if strings.Contains(err.Error(), "has been deleted in Azure") {
+			t.Errorf("the private endpoint remains, but the error says: %v", err)
 		}
 	})
 }
