@@ -54,7 +54,8 @@ func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
 		return nil
 	}
 	key := func(spec endpoint.Spec) string {
-		return strings.ToLower(spec.SubnetID.String() + "/" + spec.EndpointID.Name)
+		// The resource group of a subnet that is given as VNET/SUBNET depends on the profile too.
+		return strings.ToLower(spec.SubnetID.VirtualNetworkName + "/" + spec.SubnetID.Name + "/" + spec.EndpointID.Name)
 	}
 	pruned := map[string]string{}
 	for _, target := range r.deletions.Targets {

@@ -63,6 +63,10 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 			continue
 		}
 		existing, exists := group.endpoints[key(id)]
+		if exists && existing.SubnetID != (privatelink.SubnetID{}) && !existing.SubnetID.Equal(spec.SubnetID) {
+			// The spec can neither adopt nor replace this endpoint, so it must not inherit its owner.
+			existing, exists = privatelink.PrivateEndpoint{}, false
+		}
 		members[i] = f.member(spec, existing, exists)
 	}
 	return members

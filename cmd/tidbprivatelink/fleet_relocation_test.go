@@ -1,0 +1,73 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A fleet's endpoint is deleted in Azure. While Azure still lists it, another team creates an endpoint
+// with that name in its own subnet. That is not a replacement, so the fleet must not prune it.
+func TestEndpointInAnotherSubnetDoesNotInheritAnOwner(t *testing.T) {
+	for way, create := range map[string]func(*fixture, string){
+		"connect": func(f *fixture, subnet string) {
+			spec, err := names{}.newSpec(f.s.defaults, wish{subnet: subnet, maxReplacements: 1}, "b")
+			f.check(err)
+			_, err = f.s.connectInFleet(f.t.Context(), spec)
+			f.check(err)
+		},
+		"other fleet": func(f *fixture, subnet string) {
+			f.applyFleet("name: billing\nendpoints: [{endpoint: b, maxReplacements: 1, subnet: " + subnet + "}]")
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+				f.applyFleet(shop("a", "b"))
+				f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+				time.Sleep(5 * time.Minute)
+				_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("b"), nil)
+				f.check(err)
+				for len(f.inAzure("b")) > 0 {
+					time.Sleep(time.Second)
+				}
+				time.Sleep(30 * time.Second)
+				create(f, subnet)
+				time.Sleep(time.Hour)
+				f.applyFleet(shop("a"))
+				if len(f.inAzure("b")) == 0 {
+					t.Error("the fleet pruned the other team's endpoint")
+				}
+			})
+		})
+	}
+}
+
+// A file locates its endpoint with VNET/SUBNET and no resource group. It is pruned on a machine whose
+// profile selects another group with a network of the same name. The working endpoint must be kept.
+func TestPruningWithAnotherProfileKeepsAnEndpointWithAShortSubnet(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "sandbox"})
+		file := shop("orders\n  subnet: vnet/default")
+		f.s.defaults.resourceGroup = worldGroup
+		f.applyFleet(file)
+		original := f.onlyID("orders").String()
+		f.s.defaults.resourceGroup = "sandbox"
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		m, _, _ := machineFor(nil, "")
+		o := fleetOptions{prune: true, yes: true, maxDeletions: 2, changed: func(flag string) bool { return flag == "max-deletions" }}
+		r, err := (&app{machine: m}).newFleetRun(t.Context(), f.s, parsed, o)
+		if f.refusal(err); err != nil {
+			return
+		}
+		f.check(r.confirm(t.Context()))
+		_, err = r.apply(t.Context())
+		f.check(err)
+		if ids := f.inAzure("orders"); len(ids) != 1 || ids[0] != original {
+			t.Errorf("the unchanged file replaced %s with %s", original, ids)
+		}
+	})
+}
