@@ -61,6 +61,8 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return !now.orphaned() && !proved && (g.keeps || g.removes)
 	case action == ActionDeleteEndpoint && now.Begun.unregister && dead(now.endpoint.ConnectionStatus):
 		return false // after the registration is gone, the connection stays dead
+	case action == ActionDeleteEndpoint && now.endpoint.suspect() && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "":
+		return true // only the registration shows the address, and it may be a predecessor's
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.

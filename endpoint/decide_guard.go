@@ -37,7 +37,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	// Cloud is done with it and the connection is still Pending, it may belong to a predecessor.
 	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
-		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && !s.Begun.unregister)
+		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.Begun.unregister || e.alive()))
 	if v.described() && !unverified && !reregistered && s.elsewhere.ID == "" {
 		return nil
 	}

@@ -167,6 +167,12 @@ func dead(status privatelink.ConnectionStatus) bool {
 // alive reports whether Azure has a private endpoint whose connection is, or can become, Approved.
 func (s EndpointSnapshot) alive() bool { return s.ProvisioningState != "" && !dead(s.ConnectionStatus) }
 
+// suspect reports whether TiDB Cloud has a message about an ACTIVE registration. It sets one when the
+// registered endpoint is gone (assumed).
+func (s EndpointSnapshot) suspect() bool {
+	return s.Connection.Status == StatusActive && s.Connection.Message != ""
+}
+
 // onlyRegistered reports whether TiDB Cloud has a registration and Azure has no private endpoint.
 func (s EndpointSnapshot) onlyRegistered() bool {
 	return s.ProvisioningState == "" && s.Connection.Status.registered()

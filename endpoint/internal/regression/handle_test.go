@@ -245,3 +245,41 @@ func TestRejectedCreationDoesNotReviveADeletedEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// The client disconnects an endpoint with a custom interface name and creates it again. Azure fails the
+// request with status 500, and one stale read then shows the deleted endpoint. CreateEndpoint must not
+// return that endpoint.
+func TestFailedCreationDoesNotReviveADeletedEndpointWithACustomInterface(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		w.connect(w.Spec)
+		replica, failed, stale := w.rememberReady(), false, false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodPut && !failed {
+				failed, stale = true, true
+				return answer(r, http.StatusInternalServerError, `{"error":{"code":"InternalServerError","message":"try again"}}`)
+			}
+			if body, ok := replica.bodies[r.URL.String()]; ok && stale && r.Method == http.MethodGet {
+				stale = !strings.Contains(r.URL.Path, "/networkInterfaces/")
+				return answer(r, http.StatusOK, body)
+			}
+			return w.Simulator.Do(r)
+		})
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		start := time.Now()
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		if time.Since(start) >= 2*time.Minute {
+			t.Fatal("the deletion is too old for a stale read")
+		}
+		_, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+		if errors.Is(err, endpoint.CodeChangeNotApplied) {
+			return // the error is truthful
+		}
+		if check(t, err); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Error("CreateEndpoint succeeded, and there is no private endpoint")
+		}
+	})
+}

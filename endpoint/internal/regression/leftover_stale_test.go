@@ -136,3 +136,38 @@ func TestErrorAfterAFailedDeletionAndAMissedRead(t *testing.T) {
 		}
 	})
 }
+
+// The API key loses its role just after Disconnect has deleted the private endpoint. The caller tries
+// again while Azure's reads lag. The second error must not say that the connection still works.
+func TestRepeatedDisconnectDoesNotCallADeletedEndpointWorking(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		time.Sleep(time.Hour)
+		replica, denied := w.rememberReady(), false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			azure := strings.HasPrefix(r.URL.Path, "/subscriptions/")
+			denied = denied || azure && r.Method == http.MethodDelete
+			if body, ok := replica.bodies[r.URL.String()]; ok && azure && r.Method == http.MethodGet && time.Now().Before(replica.until) {
+				return answer(r, http.StatusOK, body)
+			}
+			if denied && !azure && r.Method != http.MethodGet {
+				return answer(r, http.StatusForbidden, `{"code":403,"message":"permission denied"}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		start := time.Now()
+		if err := client.Disconnect(t.Context(), w.Spec, nil); !errors.Is(err, endpoint.ErrPermission) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+			t.Fatal("the first call did not stop halfway:", err)
+		}
+		replica.lagFor(90*time.Second - time.Since(start))
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.ErrPermission) {
+			t.Fatal("the second call was not denied:", err)
+		}
+		if strings.Contains(err.Error(), "still works") {
+			t.Error("the client has deleted the private endpoint, but says:", err)
+		}
+	})
+}
