@@ -289,6 +289,15 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 
 // reread looks at one endpoint again, in both clouds.
 func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
+	if first.reusedFor != "" { // that conclusion also depends on the service's resource ID
+		service, err := a.client.findService(ctx, first.service.NodeGroup)
+		if err != nil {
+			return first, err
+		}
+		if !strings.EqualFold(service.Snapshot().ResourceID, first.service.ResourceID) {
+			return first, errors.New("two reads of the endpoint service returned different resource IDs")
+		}
+	}
 	id, err := privatelink.ParsePrivateEndpointID(first.id)
 	if err != nil {
 		return audited{}, err

@@ -46,7 +46,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	case s.elsewhere.ID != "" && v.targets:
 		found = "the alias " + e.ServiceID + " may refer to the endpoint service of " + s.elsewhere.NodeGroup.String() + ", where the endpoint is also registered"
 	case s.elsewhere.ID != "":
-		found = "cluster " + s.service.NodeGroup.Cluster + " was not found, and the endpoint is registered with " + s.elsewhere.NodeGroup.String()
+		found = "cluster " + s.service.NodeGroup.Cluster + " or its node group was not found, and the endpoint is registered with " + s.elsewhere.NodeGroup.String()
 	case reregistered && found == "":
 		found = "the endpoint was registered again after it was last reconciled, so it may belong to somebody else"
 	case unverified && found == "":

@@ -47,8 +47,15 @@ func (r *fleetRun) statesGroup(i int) bool {
 	return stated.resourceGroup != "" || !nameAlone(entry.Endpoint)
 }
 
-// checkPrunedRelocation rejects an entry without a resource group if pruning would delete an endpoint
-// with its name and subnet. Another profile has then selected the group of that endpoint.
+// statesSubscription reports whether the file or a flag sets the subscription of entry i, possibly in a resource ID.
+func (r *fleetRun) statesSubscription(i int) bool {
+	entry := r.file.Endpoints[i]
+	stated, w := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
+	return stated.subscription != "" || !nameAlone(entry.Endpoint) || strings.Count(typedID(w.subnet), "/") > 1
+}
+
+// checkPrunedRelocation rejects an entry without a subscription or resource group if pruning would delete
+// an endpoint with its name and subnet. Other defaults have then selected the location of that endpoint.
 func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
 	if !r.options.prune {
 		return nil
@@ -57,17 +64,22 @@ func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
 		// The resource group of a subnet that is given as VNET/SUBNET depends on the profile too.
 		return strings.ToLower(spec.SubnetID.VirtualNetworkName + "/" + spec.SubnetID.Name + "/" + spec.EndpointID.Name)
 	}
-	pruned := map[string]string{}
+	pruned := map[string]privatelink.PrivateEndpointID{}
 	for _, target := range r.deletions.Targets {
 		if target.Err == nil {
-			pruned[key(target.Spec)] = target.Spec.EndpointID.ResourceGroupName
+			pruned[key(target.Spec)] = target.Spec.EndpointID
 		}
 	}
 	var problems entryProblems
 	for i, spec := range specs {
-		if group, ok := pruned[key(spec)]; ok && !r.statesGroup(i) {
+		switch old, ok := pruned[key(spec)]; {
+		case !ok:
+		case !strings.EqualFold(old.SubscriptionID, spec.EndpointID.SubscriptionID) && !r.statesSubscription(i):
+			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" in the entry to keep the endpoint, or "subscription: %[2]s" to move it`,
+				old.SubscriptionID, spec.EndpointID.SubscriptionID))
+		case !r.statesGroup(i):
 			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" in the entry to keep the endpoint, or "resourceGroup: %[2]s" to move it`,
-				group, spec.EndpointID.ResourceGroupName))
+				old.ResourceGroupName, spec.EndpointID.ResourceGroupName))
 		}
 	}
 	return problems.usageError()

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,35 @@ func TestPruningWithAnotherProfileKeepsAnEndpointWithAShortSubnet(t *testing.T) 
 		f.check(err)
 		if ids := f.inAzure("orders"); len(ids) != 1 || ids[0] != original {
 			t.Errorf("the unchanged file replaced %s with %s", original, ids)
+		}
+	})
+}
+
+// The file sets resourceGroup, as the manual advises, but one entry takes its subscription from the
+// environment. A colleague's default subscription has a network with the same names. Pruning there
+// must not delete the endpoint of an entry that is still listed.
+func TestPruningWithAnotherDefaultSubscriptionKeepsAListedEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		other := f.sim.AddSubscription(simulator.AzureRoleOwner)
+		for _, subscription := range []string{f.s.defaults.subscription, other} {
+			f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: subscription, ResourceGroup: worldGroup, Name: "orders-vnet"})
+		}
+		file := "defaults: {resourceGroup: " + worldGroup + "}\n" + shop("a\n  subnet: "+f.s.defaults.subnet, "orders\n  subnet: orders-vnet/default")
+		f.applyFleet(file)
+		original := f.onlyID("orders").String()
+		f.s.defaults.subscription = other
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		m, _, _ := machineFor(nil, "")
+		r, err := (&app{machine: m}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{prune: true, yes: true, changed: func(string) bool { return false }})
+		if err == nil {
+			err = r.confirm(t.Context())
+		}
+		if err == nil {
+			_, err = r.apply(t.Context())
+		}
+		if f.refusal(err); !slices.Contains(f.inAzure("orders"), original) {
+			t.Errorf("the unchanged file pruned %s, and Azure now has %q", original, f.inAzure("orders"))
 		}
 	})
 }

@@ -313,3 +313,41 @@ func TestDisconnectSparesADeadAliasOfAServiceWithTheSameName(t *testing.T) {
 		}
 	})
 }
+
+// aliasOverALeftover leaves a FAILED registration at the testbed's cluster. Another team then uses the
+// name for a second cluster, by alias, and registers it. aliasOverALeftover returns a client to which
+// both endpoint services have the same name.
+func (w testbed) aliasOverALeftover() *endpoint.Client {
+	w.t.Helper()
+	first := w.alias(w.ServiceID.String())
+	second, ids := w.another(simulator.Cluster{})
+	alias := w.alias(ids.ServiceID)
+	w.failAcceptance()
+	w.deleteInAzure(w.Spec.EndpointID)
+	time.Sleep(time.Hour)
+	w.createInAzure(second, alias)
+	time.Sleep(time.Hour)
+	created, err := w.Azure.GetPrivateEndpoint(w.t.Context(), second.EndpointID, nil)
+	check(w.t, err)
+	w.register(second, created.PrivateIPAddress)
+	return w.clientSeeing(first.Name, alias.Name)
+}
+
+// Two endpoint services have the same name. Another team's endpoint has just been registered with the
+// second, which TiDB Cloud does not list yet. Disconnect of a leftover at the first must spare it.
+func TestDisconnectSparesAnAliasWhoseRegistrationIsNotListedYet(t *testing.T) {
+	t.Parallel()
+	for _, lag := range []time.Duration{0, 30 * time.Second} {
+		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: true}})
+			client := w.aliasOverALeftover()
+			err := client.Disconnect(t.Context(), w.Spec, nil)
+			if !errors.Is(err, endpoint.ErrMismatch) {
+				check(t, err)
+			}
+			if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				t.Errorf("Disconnect returns %v, and has deleted the endpoint of another cluster", err)
+			}
+		})
+	}
+}

@@ -1,6 +1,8 @@
 package regression
 
 import (
+	"bytes"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -40,6 +42,38 @@ func TestAuditCountsReadLagInTheAgeOfAVerdict(t *testing.T) {
 		for _, f := range audit.Findings {
 			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
 				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+			}
+		}
+	})
+}
+
+// One response about the endpoint service has a wrong resource ID. The audit must not call the
+// registration of a working endpoint safe to delete because of that single read.
+func TestAuditSparesAWorkingEndpointAfterOneWrongServiceRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		seen := w.connect(w.Spec)
+		_, other := w.another(simulator.Cluster{})
+		wrong := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err != nil || wrong || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+				return response, err
+			}
+			body, err := io.ReadAll(response.Body)
+			changed := bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(other.ServiceID))
+			wrong = !bytes.Equal(body, changed)
+			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(changed)), int64(len(changed))
+			return response, err
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		if !wrong || !w.works(seen) {
+			t.Fatal("no response was wrong, or the endpoint does not work")
+		}
+		for _, f := range audit.Findings {
+			if len(f.SafeToDelete) > 0 {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Found)
 			}
 		}
 	})
