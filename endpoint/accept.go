@@ -44,6 +44,11 @@ func (e *Endpoint) register(ctx context.Context) error {
 		e.identify()
 		return nil
 	}
+	if !rejected(err) {
+		e.mu.Lock()
+		e.known.registered = true // it may have been carried out, so Unregister must not trust one list
+		e.mu.Unlock()
+	}
 	// The reply may be lost, or another program may have registered the endpoint:
 	// the connection that TiDB Cloud lists decides. If the list cannot be read
 	// either, the first error says more.

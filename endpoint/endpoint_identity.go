@@ -11,7 +11,7 @@ import (
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
 	registration string
-	registered   bool // it was seen accepted, and no removal has finished since
+	registered   bool // it was or may have been accepted, and no removal has finished since
 }
 
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.

@@ -78,8 +78,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	}
 	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
 	switch {
-	case gone && confirming && !r.Begun.remove:
-		return "the last read did not find the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
+	case gone && (confirming || r.ServiceGone) && !r.Begun.remove: // without a service, a failed read leaves an empty snapshot
+		return "the last read did not show the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
 	case gone && registration == "":
 		return "the private endpoint has been deleted in Azure, and no registration was listed", false
 	case gone, deleted && e.ProvisioningState == privatelink.ProvisioningStateDeleting && registration != "":
@@ -96,7 +96,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	case r.Deleted.remove && !r.Begun.remove && registration != "":
 		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):
-		return "the endpoint is not registered with TiDB Cloud, but the private endpoint may remain in Azure", true
+		return "no registration was listed, but the private endpoint may remain in Azure", true
 	case r.Deleted.unregister && !connection.Status.registered():
 		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:

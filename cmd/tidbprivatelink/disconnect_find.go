@@ -70,7 +70,10 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 // have. It adds warnings to d, and returns a description of any matches in other resource groups.
 func (s *session) searchElsewhere(ctx context.Context, d *deletion, byName bool) (elsewhere *endpoint.Error, err error) {
 	id, source := d.spec.EndpointID, "the cluster"
-	found, _, err := s.endpointsNamed(ctx, d.spec, id)
+	found, inAzure, err := s.endpointsNamed(ctx, d.spec, id)
+	if err == nil && !inAzure {
+		d.warnings = append(d.warnings, notListed(id))
+	}
 	if errors.Is(err, endpoint.ErrNotFound) || errors.Is(err, endpoint.ErrPermission) {
 		source = "Azure" // the cluster may have been deleted, which Disconnect handles
 		found, d.warnings, err = s.leftoversNamed(ctx, id)
@@ -124,7 +127,7 @@ func (n names) reportElsewhere(d *deletion, id privatelink.PrivateEndpointID, by
 func (s *session) leftoversNamed(ctx context.Context, id privatelink.PrivateEndpointID) (found, warnings []string, err error) {
 	matches, err := s.privateEndpointsNamed(ctx, id)
 	if err != nil { // a narrow role can delete an endpoint without listing the subscription
-		return nil, []string{fmt.Sprintf("the private endpoints of subscription %s could not be listed, so only resource group %s was searched; if the endpoint is in another group, pass its resource ID", id.SubscriptionID, id.ResourceGroupName)}, ctx.Err()
+		return nil, []string{notListed(id)}, ctx.Err()
 	}
 	for _, azure := range matches {
 		switch {
@@ -137,6 +140,11 @@ func (s *session) leftoversNamed(ctx context.Context, id privatelink.PrivateEndp
 		}
 	}
 	return found, warnings, nil
+}
+
+// notListed returns the warning for a subscription that could not be searched for the name of id.
+func notListed(id privatelink.PrivateEndpointID) string {
+	return fmt.Sprintf("the private endpoints of subscription %s could not be listed, so only resource group %s was searched; if the endpoint is in another group, pass its resource ID", id.SubscriptionID, id.ResourceGroupName)
 }
 
 func disconnected(c privatelink.Connection) bool {

@@ -121,3 +121,34 @@ func TestDisconnectByNameReportsAnEndpointInAnotherGroupAndCluster(t *testing.T)
 		}
 	})
 }
+
+// A disconnect by resource ID has deleted the registration of a rejected endpoint, and a lock has kept its
+// private endpoint. The user tries again by name, with another default resource group, but Azure does not
+// list the subscription. The manual promises a warning if the search of other groups fails.
+func TestDisconnectWarnsIfOtherResourceGroupsCannotBeListed(t *testing.T) {
+	t.Parallel()
+	for way, status := range map[string]int{"denied": http.StatusForbidden, "outage": http.StatusServiceUnavailable} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.sim.AddResourceGroup("apps", "eastus2")
+				id := f.connect(names{resourceGroup: "apps"}, "orders")
+				f.check(f.sim.RejectConnection(id, "retired"))
+				lock, err := f.sim.AddLock(id, simulator.LockLevelCanNotDelete)
+				f.check(err)
+				time.Sleep(time.Hour)
+				if _, err := f.disconnect(names{}, id); err == nil || f.hasRegistration("orders") {
+					t.Fatalf("got %v, want a failure after the registration was deleted", err)
+				}
+				f.check(f.sim.RemoveLock(lock))
+				f.s.progress.deleted = false // a new command starts
+				f.check(f.sim.InjectFault(simulator.Fault{
+					Method: http.MethodGet, Path: f.s.defaults.subscription + "/providers/Microsoft.Network/privateEndpoints", Kind: simulator.FaultKindRefuse, Status: status, Times: -1,
+				}))
+				warnings, err := f.disconnect(names{}, "orders")
+				if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
+					t.Errorf("the command succeeded without a warning, but %s remains", id)
+				}
+			})
+		})
+	}
+}

@@ -54,26 +54,22 @@ func (r *fleetRun) statesSubscription(i int) bool {
 	return stated.subscription != "" || !nameAlone(entry.Endpoint) || strings.Count(typedID(w.subnet), "/") > 1
 }
 
-// checkPrunedRelocation rejects an entry without a subscription or resource group if pruning would delete
-// an endpoint with its name and subnet. Other defaults have then selected the location of that endpoint.
+// checkPrunedRelocation rejects a new entry without a subscription or resource group if pruning would
+// delete an endpoint with its name. Other defaults or another subnet have then changed the entry's ID.
 func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
 	if !r.options.prune {
 		return nil
 	}
-	key := func(spec endpoint.Spec) string {
-		// The resource group of a subnet that is given as VNET/SUBNET depends on the profile too.
-		return strings.ToLower(spec.SubnetID.VirtualNetworkName + "/" + spec.SubnetID.Name + "/" + spec.EndpointID.Name)
-	}
 	pruned := map[string]privatelink.PrivateEndpointID{}
 	for _, target := range r.deletions.Targets {
 		if target.Err == nil {
-			pruned[key(target.Spec)] = target.Spec.EndpointID
+			pruned[strings.ToLower(target.Spec.EndpointID.Name)] = target.Spec.EndpointID
 		}
 	}
 	var problems entryProblems
 	for i, spec := range specs {
-		switch old, ok := pruned[key(spec)]; {
-		case !ok:
+		switch old, ok := pruned[strings.ToLower(spec.EndpointID.Name)]; {
+		case !ok || r.members[i].Exists || r.members[i].Err != nil:
 		case !strings.EqualFold(old.SubscriptionID, spec.EndpointID.SubscriptionID) && !r.statesSubscription(i):
 			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" in the entry to keep the endpoint, or "subscription: %[2]s" to move it`,
 				old.SubscriptionID, spec.EndpointID.SubscriptionID))

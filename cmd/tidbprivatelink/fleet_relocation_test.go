@@ -101,3 +101,38 @@ func TestPruningWithAnotherDefaultSubscriptionKeepsAListedEndpoint(t *testing.T)
 		}
 	})
 }
+
+// A file follows docs/fleet-ci.md, so it has a subnet ID and no resource group. The user changes an entry's
+// subnet to one in another resource group. Pruning must not
+// replace the working endpoint.
+func TestChangingTheSubnetOfAnEntryKeepsItsEndpoint(t *testing.T) {
+	t.Parallel()
+	for way, flags := range map[string]string{"prune": "--prune --yes", "CI": "--prune --max-deletions 1 --yes"} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.sim.AddResourceGroup("new-network", "eastus2")
+				moved := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "new-network", Name: "new-vnet", AddressPrefix: "10.9.0.0/16"})
+				f.s.defaults.resourceGroup = ""
+				file := func(subnet string) string {
+					return shop("a\n  subnet: "+f.s.defaults.subnet, "orders\n  subnet: "+subnet)
+				}
+				f.applyFleet(file(f.s.defaults.subnet))
+				before := f.inAzure("orders")
+				parsed, err := parseFleet(strings.NewReader(file(moved)))
+				f.check(err)
+				m, _, _ := machineFor(nil, "")
+				o := fleetOptions{prune: true, yes: true, maxDeletions: 1, changed: func(flag string) bool { return strings.Contains(flags, flag) }}
+				r, err := (&app{machine: m}).newFleetRun(t.Context(), f.s, parsed, o)
+				if err == nil {
+					err = r.confirm(t.Context())
+				}
+				if err == nil {
+					_, err = r.apply(t.Context())
+				}
+				if f.refusal(err); !slices.Equal(f.inAzure("orders"), before) {
+					t.Errorf("Azure had %q and now has %q; the error is %v and the warnings are %q", before, f.inAzure("orders"), err, r.warnings)
+				}
+			})
+		})
+	}
+}

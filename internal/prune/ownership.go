@@ -31,6 +31,8 @@ type Fleet struct {
 type Member struct {
 	// Spec is the spec to connect. It has this fleet's ownership tags unless the endpoint is adopted.
 	Spec endpoint.Spec
+	// Exists reports whether Azure has the endpoint in the spec's subnet.
+	Exists bool
 	// OtherFleet is the name of another fleet that owns the endpoint, or "".
 	OtherFleet string
 	// Err is set if Azure could not be read. Spec must not be connected then.
@@ -68,6 +70,7 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 			existing, exists = privatelink.PrivateEndpoint{}, false
 		}
 		members[i] = f.member(spec, existing, exists)
+		members[i].Exists = exists
 	}
 	return members
 }

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/icholy/digest"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -168,6 +170,58 @@ func TestRepeatedDisconnectDoesNotCallADeletedEndpointWorking(t *testing.T) {
 		}
 		if strings.Contains(err.Error(), "still works") {
 			t.Error("the client has deleted the private endpoint, but says:", err)
+		}
+	})
+}
+
+// A cluster was deleted, and Azure has an outage from the moment that Disconnect tries to delete the
+// cluster's endpoint. The error must not say that the private endpoint has been deleted.
+func TestErrorOfADeletedClustersRemovalDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	for name, status := range map[string]int{"outage": http.StatusServiceUnavailable, "throttling": http.StatusTooManyRequests} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			key := w.Simulator.Account().APIKey
+			request, err := http.NewRequest(http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+w.Spec.NodeGroup.Cluster, http.NoBody)
+			check(t, err)
+			response, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: w.Simulator}).RoundTrip(request)
+			check(t, err)
+			check(t, response.Body.Close())
+			time.Sleep(time.Hour)
+
+			down := false
+			err = w.client(key, func(r *http.Request) (*http.Response, error) {
+				if down = down || r.Method == http.MethodDelete; down && strings.HasPrefix(r.URL.Path, "/subscriptions/") {
+					return answer(r, status, `{"error":{"code":"ServerBusy","message":"try again later"}}`)
+				}
+				return w.Simulator.Do(r)
+			}).Disconnect(t.Context(), w.Spec, nil)
+			if !errors.Is(err, endpoint.ErrTemporary) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+				t.Fatal("the deletion did not fail as planned:", err)
+			}
+			if strings.Contains(err.Error(), "the private endpoint has been deleted") {
+				t.Error("the private endpoint remains, but the error is:", err)
+			}
+		})
+	}
+}
+
+// Disconnect runs out of time just after an acceptance that TiDB Cloud's reads do not show yet. The error
+// must not state that the endpoint has no registration.
+func TestInterruptedDisconnectDoesNotDenyAnUnlistedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+		w.acceptInterrupted()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		err := w.Client.Disconnect(ctx, w.Spec, nil)
+		if !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatal("Disconnect was not interrupted:", err)
+		}
+		if time.Sleep(time.Hour); w.registrations() > 0 && strings.Contains(err.Error(), "is not registered") {
+			t.Error("the registration remains, but the error is:", err)
 		}
 	})
 }

@@ -115,3 +115,47 @@ func TestErrorAfterALostUnregistrationWhoseRetryIsDenied(t *testing.T) {
 		}
 	})
 }
+
+// Accept is interrupted after TiDB Cloud has registered the endpoint, and TiDB Cloud's reads lag by a
+// minute. The caller rolls back with Unregister, which must not succeed while the registration remains.
+func TestUnregisterAfterAnInterruptedAccept(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string]func(testbed){
+		"one read of Azure misses the endpoint": func(w testbed) { w.missOnce(w.Spec) },
+		"the private endpoint is deleted first": func(w testbed) { w.deleteInAzure(w.Spec.EndpointID) },
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+			ep := w.acceptInterrupted()
+			prepare(w)
+			check(t, ep.Unregister(t.Context(), nil))
+			if time.Sleep(time.Hour); w.registrations() > 0 {
+				t.Error("Unregister succeeds, and this remains:", w.remains())
+			}
+		})
+	}
+}
+
+// acceptInterrupted creates the testbed's endpoint, and interrupts Accept just after TiDB Cloud has
+// registered it.
+func (w testbed) acceptInterrupted() *endpoint.Endpoint {
+	w.t.Helper()
+	ctx, cancel := context.WithCancel(w.t.Context())
+	defer cancel()
+	client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err == nil && r.Method == http.MethodPost && w.registrations() > 0 && ctx.Err() == nil {
+			cancel()
+			return nil, errors.Join(ctx.Err(), response.Body.Close())
+		}
+		return response, err
+	})
+	service, err := client.Service(ctx, w.Spec.NodeGroup, nil)
+	check(w.t, err)
+	ep, err := service.CreateEndpoint(ctx, w.Spec, nil)
+	check(w.t, err)
+	if err := ep.Accept(ctx, nil); !errors.Is(err, context.Canceled) {
+		w.t.Fatal("Accept was not interrupted:", err)
+	}
+	return ep
+}
