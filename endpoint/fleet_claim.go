@@ -39,6 +39,14 @@ func (c claim) succeededBy(next claim) claim {
 	return next
 }
 
+// withoutEndpoint returns a claim to no private endpoint. A registration must still be cleaned up.
+func (c claim) withoutEndpoint() claim {
+	if c.Registration != "" {
+		return c.succeededBy(claim{})
+	}
+	return claim{Former: c.Former}
+}
+
 // toCleanUp returns the claim whose registration a cleanup deletes, and the claim that remains afterward.
 func (c claim) toCleanUp() (cleaned, rest claim) {
 	if len(c.Former) == 0 {
@@ -135,7 +143,7 @@ func (m *member) narrowClaim(now situation) {
 	case replaced && missing:
 		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
 		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() {
-			m.Owned = claim{Former: m.Owned.Former} // no read has ever shown the endpoint, so its creation had no effect
+			m.Owned = m.Owned.withoutEndpoint() // no read has ever shown the endpoint, so its creation had no effect
 		}
 	case replaced && !sent.IsZero():
 		owned.CustomNetworkInterfaceName, m.Owned.Unproven = lastSegment(now.endpoint.NetworkInterfaceID), time.Time{}

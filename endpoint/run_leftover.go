@@ -97,6 +97,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):
 		return "no registration was listed, but the private endpoint may remain in Azure", true
+	case r.Deleted.unregister && !connection.Status.registered() && e.ProvisioningState == "":
+		return "its registration with TiDB Cloud has already been deleted, and the last read did not show the private endpoint", false
 	case r.Deleted.unregister && !connection.Status.registered():
 		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:

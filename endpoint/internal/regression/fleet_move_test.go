@@ -1,0 +1,125 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// readyThenDeletedInAzure returns a fleet whose member was ready and may be replaced, and the spec of
+// another cluster. The private endpoint has been deleted in Azure, and a check is due.
+func (w testbed) readyThenDeletedInAzure() (*endpoint.Fleet, endpoint.Spec) {
+	w.t.Helper()
+	spec := w.Spec
+	spec.MaxReplacements = 1
+	moved, _ := w.another(simulator.Cluster{})
+	w.activeService(moved)
+	fleet := fleetOf(w.t, spec)
+	finishSaved(w.t, w.Client, fleet)
+	w.deleteInAzure(spec.EndpointID)
+	time.Sleep(time.Hour)
+	fleet.LookNow()
+	return fleet, moved
+}
+
+// stepUntil takes steps of a saved fleet until a condition holds.
+func (w testbed) stepUntil(fleet *endpoint.Fleet, done func() bool) {
+	w.t.Helper()
+	for next := stepOnce(w.t, w.Client, fleet); !done(); next = stepOnce(w.t, w.Client, fleet) {
+		if next.IsZero() {
+			w.t.Fatal("the fleet has stopped too early")
+		}
+		time.Sleep(time.Until(next))
+		reload(w.t, fleet)
+	}
+}
+
+// wantMoveAndRemoveToLeaveNothing moves a member, lets it become ready and removes it. No registration
+// may remain, unless the member reports an error.
+func (w testbed) wantMoveAndRemoveToLeaveNothing(fleet *endpoint.Fleet, moved endpoint.Spec) {
+	w.t.Helper()
+	check(w.t, fleet.Set(moved))
+	finishSaved(w.t, w.Client, fleet)
+	if fleet.Members()[0].Err != nil {
+		return
+	}
+	fleet.Remove(moved.ID())
+	finishSaved(w.t, w.Client, fleet)
+	if time.Sleep(time.Hour); fleet.Len() == 0 && w.registrations() > 0 {
+		w.t.Errorf("the move and the removal reported success, but %s remain", w.remains())
+	}
+}
+
+// A ready member's endpoint is deleted in Azure. The fleet creates another, but cannot delete the old
+// registration yet. That endpoint is deleted too, further creations get a server error, and the member
+// moves to another cluster. The fleet deletes the registration at the first cluster.
+func TestMoveAfterAFailedRecreationDeletesTheOldRegistration(t *testing.T) {
+	t.Parallel()
+	for name, refused := range map[string]bool{"no further creation": false, "server error": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet, moved := w.readyThenDeletedInAzure()
+			w.refuseUnregistrations()
+			finishSaved(t, w.Client, fleet)
+			w.deleteInAzure(w.Spec.EndpointID)
+			if time.Sleep(time.Hour); refused {
+				w.refuseCreations()
+				fleet.LookNow()
+				finishSaved(t, w.Client, fleet)
+			}
+			w.Simulator.ClearFaults()
+			time.Sleep(time.Hour)
+			w.wantMoveAndRemoveToLeaveNothing(fleet, moved)
+		})
+	}
+}
+
+// A ready member's endpoint is deleted in Azure. One list omits its registration, creations get a server
+// error, and the member moves to another cluster. The fleet deletes the registration at the first cluster.
+func TestMoveAfterOneIncompleteListDeletesTheOldRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, moved := w.readyThenDeletedInAzure()
+		omitted := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err == nil && !omitted && r.Method == http.MethodGet && response.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+				omitted = true
+				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+			}
+			return response, err
+		})
+		w.refuseCreations()
+		if finishSaved(t, client, fleet); !omitted {
+			t.Fatal("no list omitted the registration")
+		}
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		w.wantMoveAndRemoveToLeaveNothing(fleet, moved)
+	})
+}
+
+// The fleet replaces an endpoint that was deleted in Azure, and deletes the old registration. The new
+// endpoint is deleted too, and creations get a server error. The error does not claim that an endpoint remains.
+func TestErrorOfAFailedRecreationDoesNotClaimAnEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, _ := w.readyThenDeletedInAzure()
+		w.stepUntil(fleet, func() bool { return w.deletions() > 1 })
+		w.deleteInAzure(w.Spec.EndpointID)
+		w.refuseCreations()
+		finishSaved(t, w.Client, fleet)
+		fleet.LookNow()
+		finishSaved(t, w.Client, fleet)
+		if err := fleet.Members()[0].Err; err == nil || strings.Contains(err.Error(), "remains in Azure") {
+			t.Errorf("Azure has %d private endpoints, and the error is: %v", len(w.Simulator.Snapshot().PrivateEndpoints), err)
+		}
+	})
+}
