@@ -46,7 +46,7 @@ type Spec struct {
 	// clouds, an endpoint that cannot be repaired and create it again: one whose
 	// acceptance FAILED or whose connection was Rejected or Disconnected. The new endpoint may
 	// get another address. One that somebody else has created again since it was registered
-	// is kept and registered anew, if its IP address or a remembered network interface shows
+	// is kept and registered again, if its IP address or a remembered network interface shows
 	// that it is newer. 0 makes Connect return an error that matches
 	// [ErrUnusable] instead; less than zero is refused. [Client.Reconcile] counts the
 	// replacements of all its calls until the endpoint is ready.

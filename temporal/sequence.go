@@ -126,8 +126,8 @@ func (s *sequence) mayHaveReplaced(m endpoint.FleetMember) bool {
 	return suspect && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 })
 }
 
-// anew reports whether the sequence removes an endpoint other than one that it has released.
-func (s *sequence) anew() bool {
+// removesMember reports whether the sequence removes an endpoint other than one that it has released.
+func (s *sequence) removesMember() bool {
 	calls := s.calls
 	if strings.HasPrefix(calls, callRelease) {
 		_, calls, _ = strings.Cut(calls, callSet)
@@ -197,7 +197,7 @@ func (c changes) store(all map[string]*sequence) changes {
 		s := all[k]
 		found := s.specs
 		if set[k] {
-			if found = found[:len(found)-1]; s.anew() {
+			if found = found[:len(found)-1]; s.removesMember() {
 				last.Anew = append(last.Anew, s.id)
 			}
 		}
