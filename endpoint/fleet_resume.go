@@ -12,14 +12,17 @@ func (f *fleet) resume(m *member, now time.Time) {
 		t.Begun = true
 	}
 	last := m.snapshot()
+	defect := judge(Spec{}, ServiceSnapshot{}, last, m.Paired).defect
 	removes := m.Removing && !m.Cleanup && !m.rejectedRemoval()
 	// A member that has not started may have had another spec in the lost step.
-	broken := judge(Spec{}, ServiceSnapshot{}, last, m.Paired).defect != defectNone
-	replaces := broken && !m.Resting && !m.Removing && (!m.Started || m.Replaced < m.spec.MaxReplacements)
+	replaces := defect != defectNone && !m.Resting && !m.Removing && (!m.Started || m.Replaced < m.spec.MaxReplacements)
 	if !removes && !replaces {
 		return
 	}
-	m.Touched, m.Deleted.remove = removes, true
+	m.Touched = removes
+	if removes || defect != defectMissing && defect != defectOutdated { // those two are repaired without a deletion in Azure
+		m.Deleted.remove = true
+	}
 	if dead(last.ConnectionStatus) && last.Connection.Status.registered() {
 		m.Deleted.unregister = true // such a registration is deleted first
 	}

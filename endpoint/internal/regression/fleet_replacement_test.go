@@ -1,9 +1,11 @@
 package regression
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -76,4 +78,35 @@ func TestErrorOfAHalfFinishedReplacementSurvivesANewRun(t *testing.T) {
 			requireNamed(t.Errorf)
 		})
 	}
+}
+
+// A lost step re-creates a missing endpoint, which deletes nothing. When the new endpoint is deleted too,
+// a canceled removal must not be taken for one that has begun, because the spec allows no replacement.
+func TestLostCreationDoesNotCountAsADeletion(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		fleet := fleetOf(t, spec)
+		finishSaved(t, w.Client, fleet)
+		w.deleteInAzure(spec.EndpointID)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusBadRequest, Times: -1}))
+		fleet.LookNow()
+		for w.loseStep(fleet); len(w.Simulator.Snapshot().PrivateEndpoints) == 0; w.loseStep(fleet) {
+			time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		}
+		w.resume(fleet)
+		finishSaved(t, w.Client, fleet)
+		w.Simulator.ClearFaults()
+
+		w.deleteInAzure(spec.EndpointID)
+		time.Sleep(10 * time.Minute)
+		fleet.Remove(spec.EndpointID)
+		check(t, fleet.Set(w.Spec))
+		finishSaved(t, w.Client, fleet)
+		if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrUnusable) {
+			t.Errorf("the error is %v, want ErrUnusable", err)
+		}
+	})
 }
