@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -98,7 +99,7 @@ func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 
 // own stores a list of records, and warns if the oldest do not fit.
 func (s *removalState) own(list []ownedEndpoint) {
-	const warning = "older endpoints were not deleted, because the state records only the last 8. Run an audit to find them"
+	warning := "older endpoints were not deleted, because the state records only the last " + strconv.Itoa(maxOwned) + ". Run an audit to find them"
 	if s.Owned = list[:min(len(list), maxOwned)]; len(list) > maxOwned && !strings.Contains(s.Warning, warning) {
 		s.warn(warning)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -55,6 +56,10 @@ func inaccessible(err error) bool {
 type registration struct {
 	tidbcloud.PrivateEndpointConnection
 	id privatelink.PrivateEndpointID
+}
+
+func (r registration) nodeGroup() endpoint.NodeGroupID {
+	return endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}
 }
 
 // registrations lists the endpoints of all clusters. Without a project ID the API may cover only the

@@ -1,6 +1,7 @@
 package prune
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -23,16 +24,14 @@ func (s services) get(ctx context.Context, client *endpoint.Client, group endpoi
 	return s[group], nil
 }
 
-// registeredAt reports whether a registration is known to be at a node group, which may be the default one.
-func (f Fleet) registeredAt(ctx context.Context, r registration, group endpoint.NodeGroupID, known services) bool {
-	if group.Cluster != r.ClusterID {
-		return false
+// sameNodeGroup reports whether two IDs are known to refer to the same node group. Either may leave out
+// the ID of the default node group.
+func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, known services) bool {
+	if a == b || a.Cluster != b.Cluster || a.ID != "" && b.ID != "" {
+		return a == b
 	}
-	if group.ID == "" {
-		service, _ := known.get(ctx, f.Client, group) // a failure costs only a needless warning
-		group = service.NodeGroup
-	}
-	return group.ID == r.TidbNodeGroupID
+	service, _ := known.get(ctx, f.Client, endpoint.NodeGroupID{Cluster: a.Cluster}) // a failure costs only a needless warning
+	return service.NodeGroup.ID == cmp.Or(a.ID, b.ID)
 }
 
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
@@ -48,7 +47,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 			return false, err
 		}
 	}
-	e, group := found[key(r.id)], endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}
+	e, group := found[key(r.id)], r.nodeGroup()
 	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
 	// message when the registered endpoint is gone (assumed).
 	tagged := nodeGroupOf(e)

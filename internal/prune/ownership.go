@@ -47,7 +47,7 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 		endpoints inventory
 		err       error
 	}
-	groups, members := map[ResourceGroup]listing{}, make([]Member, len(specs))
+	groups, known, members := map[ResourceGroup]listing{}, services{}, make([]Member, len(specs))
 	for i, spec := range specs {
 		id := spec.ID()
 		group, listed := groups[groupOf(id)]
@@ -69,7 +69,7 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 			// The spec can neither adopt nor replace this endpoint, so it must not inherit its owner.
 			existing, exists = privatelink.PrivateEndpoint{}, false
 		}
-		members[i] = f.member(spec, existing, exists)
+		members[i] = f.member(ctx, spec, existing, exists, known)
 		members[i].Exists = exists
 	}
 	return members
@@ -81,7 +81,7 @@ func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *e
 	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
 }
 
-func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool) Member {
+func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool, known services) Member {
 	if f.Name == "" || exists && !f.owns(existing) {
 		return adopted(spec, existing)
 	}
@@ -89,7 +89,7 @@ func (f Fleet) member(spec endpoint.Spec, existing privatelink.PrivateEndpoint, 
 	if !exists {
 		// If the list was stale and the endpoint does exist, it may be somebody else's.
 		spec.UpdateTags = false
-	} else if group := nodeGroupOf(existing); group.Cluster == spec.NodeGroup.Cluster && (group.ID == "" || spec.NodeGroup.ID == "" || group.ID == spec.NodeGroup.ID) {
+	} else if f.sameNodeGroup(ctx, nodeGroupOf(existing), spec.NodeGroup, known) {
 		// The file may spell the same name or node group differently by now.
 		tags[ownertag.Fleet], tags[ownertag.Cluster] = ownertag.Value(existing.Tags, ownertag.Fleet), ownertag.Value(existing.Tags, ownertag.Cluster)
 	}

@@ -132,8 +132,8 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		entry, isListed := listed[id]
 		kept := isListed && !scope.DeleteListed
 		// Re-creating a listed endpoint replaces its registration, but only at the entry's node group.
-		if orphaned && (exists || !kept || !f.registeredAt(ctx, r, entry, services)) {
-			plan.Orphans = append(plan.Orphans, orphan{r.id, endpoint.NodeGroupID{Cluster: r.ClusterID, ID: r.TidbNodeGroupID}, exists || kept})
+		if orphaned && (exists || !kept || !f.sameNodeGroup(ctx, r.nodeGroup(), entry, services)) {
+			plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), exists || kept})
 		}
 		if !orphaned {
 			current[id] = r

@@ -3,6 +3,7 @@ package regression
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -161,4 +162,34 @@ func TestPruningWarnsOfARegistrationWhoseNameIsUsedAgain(t *testing.T) {
 			t.Errorf("deleting the fleet succeeded without a warning, and its first registration is %s", w.stateOf(old))
 		}
 	})
+}
+
+// An entry moves between the default node group and another one while Azure still lists its old
+// endpoint. The new endpoint must get the tag of its own node group, or it cannot be pruned.
+func TestMovedEntryIsTaggedWithItsNewNodeGroup(t *testing.T) {
+	t.Parallel()
+	for name, toDefault := range map[string]bool{"to the default": true, "from the default": false} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			from, to := w.Spec, w.Spec
+			from.NodeGroup.ID, to.NodeGroup.ID = "", w.addNodeGroup()
+			if toDefault {
+				from, to = to, from
+			}
+			time.Sleep(time.Hour)
+			w.applyFile(from)
+			members := w.shop().Members(t.Context(), []endpoint.Spec{to})
+			check(t, w.Client.Disconnect(t.Context(), from, nil))
+			moved := w.connectMembers(members)
+
+			plan, err := w.shop().Plan(t.Context(), prune.Scope{Listed: []endpoint.Spec{to}, DeleteListed: true})
+			check(t, err)
+			if len(plan.Targets) != 1 || plan.Targets[0].Spec.NodeGroup != moved.Connection.NodeGroup {
+				t.Fatalf("the targets are %+v, want one in %v", plan.Targets, moved.Connection.NodeGroup)
+			}
+			if got, want := plan.Targets[0].Tags[ownertag.Cluster], strings.TrimSuffix(to.NodeGroup.Cluster+"/"+to.NodeGroup.ID, "/"); got != want {
+				t.Errorf("the cluster tag is %q, want %q", got, want)
+			}
+		})
+	}
 }
