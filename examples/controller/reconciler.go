@@ -32,6 +32,10 @@ const (
 	// errorPause follows an error that needs a person. The work queue's own backoff starts at
 	// milliseconds, which would use up the API key's rate limit.
 	errorPause = 5 * time.Minute
+
+	// readsBeforeReplacement is the number of reads that show a problem before the call that may start a
+	// replacement. The result of that call can be lost, so the object must stop being Ready first.
+	readsBeforeReplacement = 5
 )
 
 // endpointClient is the part of *endpoint.Client that the controller uses.
@@ -145,9 +149,9 @@ func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) ti
 	object.Status.State = result.State
 	var failure *endpoint.Error
 	switch {
-	case specErr != nil && errors.Is(err, endpoint.ErrInvalidArgument) && errors.As(err, &failure) && failure.Origin == "":
+	case errors.Is(err, endpoint.ErrInvalidArgument) && errors.As(err, &failure) && failure.Origin == "":
 		// The call rejects the spec, without asking a cloud, only if the state records no endpoint.
-		result.Message = fmt.Sprintf("no private endpoint is recorded, and %s was not checked, because the spec is invalid: %v", endpointName(object), specErr)
+		result.Message = fmt.Sprintf("no private endpoint is recorded, and %s was not checked, because the spec is invalid: %v", endpointName(object), cmp.Or(specErr, err))
 	case errors.Is(err, endpoint.ErrMismatch): // the endpoint cannot be confirmed as this object's
 		result.Message = err.Error()
 	case err != nil:
@@ -196,9 +200,7 @@ func reportProgress(object *PrivateEndpoint, result endpoint.Reconciliation, wor
 	reason, message := string(result.Action), cmp.Or(result.Message, result.Action.String())
 	setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, message)
 	// An endpoint keeps working during a tag update, and a throttled or unconfirmed read proves nothing.
-	// A deletion that seems to have failed may have been carried out.
-	deleting := result.Refused == endpoint.ActionUnregister || result.Refused == endpoint.ActionDeleteEndpoint
-	harmless := works || result.Action == endpoint.ActionConfirm && !deleting
+	harmless := works || result.Action == endpoint.ActionConfirm && result.Looks < readsBeforeReplacement
 	if !harmless || meta.FindStatusCondition(object.Status.Conditions, conditionReady) == nil {
 		setCondition(object, conditionReady, metav1.ConditionFalse, reason, message)
 	}

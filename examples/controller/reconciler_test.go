@@ -232,3 +232,49 @@ func TestReplacedEndpointIsNotReadyAfterALostResponse(t *testing.T) {
 		}
 	})
 }
+
+// The controller is shut down while it waits for the response to the first deletion of a replacement.
+// The object is not ready from then on, even if the restarted controller is throttled.
+func TestReplacedEndpointIsNotReadyAfterAShutdown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		object.Spec.MaxReplacements = 1
+		check(t, o.kube.Update(t.Context(), object))
+		o.connected(object)
+		key, sim := client.ObjectKeyFromObject(object), o.clouds.Simulator
+		check(t, sim.RejectConnection(object.Status.EndpointID, "rejected"))
+		check(t, sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindDelayReply, Delay: 20 * time.Second, Times: -1}))
+		for end := time.Now().Add(time.Hour); len(sim.UnfiredFaults()) > 0; {
+			ctx, cancel := context.WithCancel(t.Context())
+			shutdown := time.AfterFunc(10*time.Second, cancel)
+			result, err := o.Reconcile(ctx, ctrl.Request{NamespacedName: key})
+			shutdown.Stop()
+			cancel()
+			check(t, err)
+			if time.Sleep(result.RequeueAfter); time.Now().After(end) {
+				t.Fatal("the controller deleted nothing")
+			}
+		}
+		check(t, o.kube.Get(t.Context(), key, object))
+		if meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
+			t.Error("the object is ready after the controller has sent the deletion")
+		}
+		check(t, sim.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, For: time.Hour}))
+		if o.run(object); meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
+			t.Errorf("the object is ready half an hour later, with the registrations %+v", sim.Snapshot().Connections)
+		}
+	})
+}
+
+// An object that created nothing has a malformed node group. It can still be deleted.
+func TestObjectWithAMalformedNodeGroupLosesItsFinalizer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		object.Spec.NodeGroupID = "my group/1"
+		check(t, o.kube.Update(t.Context(), object))
+		o.run(object)
+		o.deleted(object)
+	})
+}
