@@ -38,7 +38,7 @@ const maxSecondLooks = 200
 
 // maxVerdictAge is how old a second look may be when the audit ends, for example after throttling. With
 // the lag of that read, it is less than the 5 minutes that an endpoint takes to become Active (documented).
-const maxVerdictAge = 5*time.Minute - defaultConfirmAfter - maxListAge
+const maxVerdictAge = 5*time.Minute - defaultConfirmAfter
 
 // Audit looks for what was left behind or is broken: private endpoints that lead to
 // an endpoint service of TiDB Cloud but are not registered there, registrations
@@ -115,6 +115,9 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 		}
 		readAt[i] = time.Now()
 		a.findings[i] = a.secondLook(ctx, i)
+		if list, ok := a.relisted[a.found[i].service.NodeGroup]; ok && list.started.Before(readAt[i]) {
+			readAt[i] = list.started // the list is shared with earlier candidates
+		}
 	}
 	for i, at := range readAt {
 		if time.Since(at) > maxVerdictAge && len(a.findings[i].SafeToDelete) > 0 {

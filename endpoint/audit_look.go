@@ -325,9 +325,9 @@ const maxListAge = 30 * time.Second
 
 // connectionList is the result of listing a node group's connections.
 type connectionList struct {
-	connections byEndpoint
-	err         error
-	finished    time.Time
+	connections       byEndpoint
+	err               error
+	started, finished time.Time
 }
 
 // recentList returns a list that is at most maxListAge old. A failure is kept for the rest of the
@@ -335,6 +335,7 @@ type connectionList struct {
 func (a *auditing) recentList(ctx context.Context, group NodeGroupID) connectionList {
 	list, ok := a.relisted[group]
 	if !ok || list.err == nil && time.Since(list.finished) > maxListAge {
+		list.started = time.Now()
 		list.connections, list.err = a.client.listByEndpoint(ctx, group, "")
 		list.finished = time.Now()
 		a.relisted[group] = list

@@ -2,31 +2,38 @@ package endpoint
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
+
+const opCheckEndpoint = "check endpoint"
 
 // identity is what the caller of an [Endpoint] has seen of it. The caller may keep the value for long,
 // and somebody else may reuse the name in that time.
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
+	service      string               // the target of that private endpoint
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
+	unconfirmed  bool // the client had just deleted it, and no repeated reads have shown that it still exists
 }
 
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
 func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
-		return identity{read.SubnetID, read.Connection.ID, read.Connection.Status.registered()}
+		id.subnet, id.service, id.registration = read.SubnetID, read.ServiceID, ""
 	}
-	return identity{id.subnet, cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered()}
+	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered()
+	return id
 }
 
 // identify makes the last read the endpoint's identity.
-func (e *Endpoint) identify() {
+func (e *Endpoint) identify(unconfirmed bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.known = e.known.after(e.snapshot)
+	e.known.unconfirmed = unconfirmed
 }
 
 // beginCall prepares the endpoint for a call that may come long after the previous one, and returns its identity.
@@ -37,14 +44,25 @@ func (e *Endpoint) beginCall() identity {
 	return e.known
 }
 
-// identified returns the last read, or an error if that read showed a successor in another subnet.
+// identified returns the last read, or an error if that read may show a successor or a deleted endpoint.
 func (e *Endpoint) identified() (EndpointSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0 {
-		return e.snapshot, e.known.inOtherSubnet(e.snapshot)
+	known, read := e.known, e.snapshot
+	fault := &Error{Op: opCheckEndpoint, Origin: OriginTiDBCloud, Resource: read.ID.String(), Err: CodeNotReady}
+	switch {
+	case len(read.fromSpec(Spec{SubnetID: known.subnet})) > 0:
+		return read, known.inOtherSubnet(read)
+	case read.Connection.Status != StatusActive:
+		return read, nil
+	case known.unconfirmed:
+		fault.Found = "the endpoint or its registration was just deleted, so the last read may be stale"
+	case known != identity{} && known.registration != read.Connection.ID:
+		fault.Found = "the endpoint has another registration, and the call that read it did not finish"
+	default:
+		return read, nil
 	}
-	return e.snapshot, nil
+	return read, advise(fault, "confirm that the endpoint is Active[ with {Endpoint.WaitUntilActive}], then try again")
 }
 
 func (id identity) inOtherSubnet(e EndpointSnapshot) error {
@@ -64,6 +82,8 @@ func (id identity) restrict(g goal) goal {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
+		case g.removes && now.ServiceGone && id.service != "" && !strings.EqualFold(id.service, e.ServiceID):
+			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+id.service)
 		case !inUse && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
 			return ActionNone, nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
 		}
@@ -75,7 +95,7 @@ func (id identity) restrict(g goal) goal {
 // nameReused returns the error for a call that has found a successor of its endpoint.
 func nameReused(e EndpointSnapshot, how string) error {
 	return advise(&Error{
-		Op: "check endpoint", Origin: OriginAzure, Resource: e.ID.String(), Err: ErrMismatch,
+		Op: opCheckEndpoint, Origin: OriginAzure, Resource: e.ID.String(), Err: ErrMismatch,
 		Found: "the private endpoint that now has this name " + how + ", so nothing was changed",
 	}, "if you mean the new endpoint, read it[ with {Endpoint.Refresh}], then try again")
 }

@@ -23,7 +23,7 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	switch err = run.finish(ctx); {
 	case err != nil:
 	case goal.keeps:
-		e.identify()
+		e.identify(false)
 	default:
 		e.mu.Lock()
 		defer e.mu.Unlock()

@@ -78,3 +78,45 @@ func TestAuditSparesAWorkingEndpointAfterOneWrongServiceRead(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is accepted just before an audit, while reads lag by 110 seconds. The list for the second
+// reads arrives 55 seconds late, and the second read of another candidate is throttled. When the audit
+// ends, the endpoint works, so it is not safe to delete.
+func TestAuditCountsTheAgeOfAListFromItsRequest(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, laggingBy(110*time.Second))
+		specs, _ := several(w.Spec, 3)
+		for _, spec := range specs {
+			w.startCreating(spec)
+			time.Sleep(time.Hour)
+		}
+		created, err := w.Azure.GetPrivateEndpoint(t.Context(), specs[1].EndpointID, nil)
+		check(t, err)
+		registration := w.register(specs[1], created.PrivateIPAddress)
+		time.Sleep(45 * time.Second)
+		slow, refusals := false, 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, specs[2]) && refusals < 3 {
+				refusals++
+				return tooMany(r, "48")
+			}
+			slow = slow || readsEndpoint(r, specs[0])
+			response, err := w.Simulator.Do(r)
+			if slow && err == nil && response.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+				slow = false
+				time.Sleep(55 * time.Second)
+			}
+			return response, err
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		if state := w.stateOf(registration); state != "ACTIVE" {
+			t.Fatal("when the audit ends, the registration is", state)
+		}
+		for _, f := range audit.Findings {
+			if strings.EqualFold(f.EndpointID, specs[1].EndpointID.String()) && len(f.SafeToDelete) > 0 {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+			}
+		}
+	})
+}

@@ -172,3 +172,50 @@ func TestWaitUntilActiveOfALeftoverRejectsANeighbor(t *testing.T) {
 		}
 	})
 }
+
+// The client disconnects an endpoint while a replica still shows it as ready, and then reads it again.
+// The Endpoint must not give a connection string for what the same client has deleted.
+func TestNoConnectionStringJustAfterADisconnect(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		replica := w.rememberReady()
+		client, start := replica.process(), time.Now()
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		if replica.until = start.Add(110 * time.Second); !time.Now().Before(replica.until) {
+			t.Fatal("Disconnect took longer than the replica lags:", time.Since(start))
+		}
+		ep, err := service.Endpoint(t.Context(), w.Spec.EndpointID.String(), nil)
+		if errors.Is(err, endpoint.ErrNotFound) {
+			return
+		}
+		check(t, err)
+		switch _, err := ep.ConnectionString(endpoint.FormatGoDriver, nil); {
+		case err == nil:
+			t.Error("the endpoint that the client has deleted has a connection string")
+		case !errors.Is(err, endpoint.CodeNotReady):
+			t.Fatal(err)
+		}
+	})
+}
+
+// An endpoint is accepted and refreshed while TiDB Cloud's reads lag by a minute. The caller rolls back: it
+// deletes the private endpoint and calls Unregister, which must not succeed while the registration remains.
+func TestUnregisterAfterAcceptAndAStaleRefresh(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+		w.createInAzure(w.Spec, w.ServiceID)
+		ep := w.handle(w.Client)
+		check(t, ep.Accept(t.Context(), nil))
+		check(t, ep.Refresh(t.Context(), nil))
+		w.deleteInAzure(w.Spec.EndpointID)
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.registrations() > 0 {
+			t.Error("Unregister succeeds, and this remains:", w.remains())
+		}
+	})
+}

@@ -2,6 +2,8 @@ package regression
 
 import (
 	"errors"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -127,6 +129,49 @@ func TestHandleOfALeftoverSparesANeighborsEndpoint(t *testing.T) {
 		}
 		if !w.works(seen) {
 			t.Error("Unregister removed the working connection of another subnet")
+		}
+	})
+}
+
+// Another team uses the name of a disconnected endpoint in another subnet. WaitUntilActive on the first
+// team's Endpoint reads TiDB Cloud, and then fails because Azure is unavailable. Without a Refresh,
+// ConnectionString must not return the other team's host.
+func TestConnectionStringAfterHalfARead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, theirs := w.disconnectedHandle()
+		host := w.connect(theirs).Connection.Host
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Hour}))
+		if err := ep.WaitUntilActive(t.Context(), nil); !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("WaitUntilActive does not report the outage:", err)
+		}
+		text, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		if !errors.Is(err, endpoint.ErrMismatch) && !errors.Is(err, endpoint.CodeNotReady) {
+			check(t, err)
+		}
+		if strings.Contains(text, host) {
+			t.Error("the deleted endpoint has a connection string with the host name of another subnet's endpoint")
+		}
+	})
+}
+
+// The cluster of an Endpoint is deleted, and another team uses the name in the same subnet for its own
+// cluster. Delete must spare that endpoint, even if its connection is Rejected.
+func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs, _ := w.another(simulator.Cluster{})
+		ep, _ := w.disconnectedHandle()
+		_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
+		check(t, err)
+		w.connect(theirs)
+		check(t, w.Simulator.RejectConnection(theirs.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		//nolint:staticcheck // the deprecated method must stay safe
+		if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Errorf("the error is %v and %s remain, want ErrMismatch and the other team's endpoint", err, w.remains())
 		}
 	})
 }

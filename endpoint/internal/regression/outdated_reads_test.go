@@ -162,3 +162,37 @@ func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
 		check(t, ep.WaitUntilActive(t.Context(), nil))
 	})
 }
+
+// The client deletes a registration, which takes TiDB Cloud ten minutes. Its next Connect gets one stale
+// read of the registration and updates the tags, and Azure then throttles it for five minutes. Connect
+// must not report the deleted registration as ready.
+func TestThrottledTagUpdateDoesNotReviveADeletedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{
+			ReadLag:   simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true},
+			Durations: simulator.Durations{ConnectionDeletion: 10 * time.Minute},
+		})
+		w.connect(w.Spec)
+		time.Sleep(time.Hour)
+		var throttledUntil time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, w.Spec) && time.Now().Before(throttledUntil) {
+				return tooMany(r, "15")
+			}
+			if r.Method == http.MethodPut {
+				throttledUntil = time.Now().Add(5 * time.Minute)
+			}
+			return w.Simulator.Do(r)
+		})
+		w.interruptUnregister(w.handle(client), 10*time.Second)
+		spec := w.Spec
+		spec.Tags, spec.UpdateTags = map[string]string{"team": "sales"}, true
+		switch again, err := client.Connect(t.Context(), spec, nil); {
+		case err == nil && !w.works(again.Snapshot()):
+			t.Error("Connect reports a registration as ready that is", w.stateOf(again.Snapshot().Connection.ID))
+		case err != nil && !errors.Is(err, endpoint.ErrUnusable):
+			t.Fatal(err)
+		}
+	})
+}
