@@ -132,7 +132,7 @@ func (f *Fleet) Remove(ids ...privatelink.PrivateEndpointID) (removed int) {
 
 // Release stops managing members and changes nothing in either cloud. To move endpoints, set them in
 // another fleet and release them here. Release ignores endpoints that are not members, and members
-// whose deletion is under way, also as part of a replacement. A member whose removal has failed can be
+// whose deletion is under way, also as part of a replacement or of a move to another node group. A member whose removal has failed can be
 // released, so check its Err for what remains. Release returns the number of released members.
 //
 // After a crash, take a step with Resumed before you release a member that is being removed or

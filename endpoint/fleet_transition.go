@@ -103,6 +103,19 @@ func (m *member) decideConnect(spec Spec, now situation) (Action, error) {
 	return decideConnect(spec, now)
 }
 
+// decideRemoval returns the next action of a member that is being removed. If the endpoint that is to follow
+// the removal already exists, as after a fleet was restored from a backup, the removal is finished.
+func (m *member) decideRemoval(spec Spec, now situation) (Action, error) {
+	c, next := now.endpoint.Connection, m.Next
+	reregistered := m.Owned.Registration != "" && c.ID != m.Owned.Registration && (c.Status == StatusPending || c.Status == StatusActive)
+	if reregistered && next != nil && m.mayBeAt(spec.NodeGroup, next.NodeGroup) {
+		if v := now.verdict(*next); v.described() && v.defect == defectNone && now.endpoint.shows(*next) {
+			return ActionNone, nil
+		}
+	}
+	return decideRemoval(spec, now)
+}
+
 // redirect replaces a member whose run has ended by the member that continues its work, if any.
 func (f *fleet) redirect(m *member) bool {
 	spec := m.spec

@@ -31,6 +31,10 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 		if err := json.Unmarshal(saved, fleet); err != nil {
 			return err
 		}
+		// The last step before the restart may not have been saved.
+		if _, err := client.StepFleet(ctx, fleet, &endpoint.StepFleetOptions{Resumed: true}); err != nil {
+			return err
+		}
 	}
 	if err := fleet.Set(specs...); err != nil {
 		return err
@@ -45,13 +49,12 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 	if err := store(); err != nil { // so that a crash cannot lose the new specs
 		return err
 	}
-	options := &endpoint.StepFleetOptions{LookAgainAfter: time.Hour, Resumed: saved != nil}
+	options := &endpoint.StepFleetOptions{LookAgainAfter: time.Hour}
 	for {
 		step, err := client.StepFleet(ctx, fleet, options)
 		if err != nil {
 			return err
 		}
-		options.Resumed = false
 		if err := store(); err != nil {
 			return err
 		}

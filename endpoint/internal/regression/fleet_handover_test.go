@@ -2,6 +2,7 @@ package regression
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -139,5 +140,28 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 		lose(t, w, fleet)
 		w.resume(fleet)
 		release(t, w, fleet)
+	})
+}
+
+// A ready endpoint is deleted in Azure, and its member gets another cluster. While the fleet is still
+// confirming that, Release keeps the member, because another fleet would not know the old registration.
+func TestHandoverDuringAMoveLeavesNoRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		moved, _ := w.another(simulator.Cluster{})
+		from := fleetOf(t, w.Spec)
+		finish(t, w.Client, from)
+		w.deleteInAzure(w.Spec.ID())
+		check(t, from.Set(moved))
+		time.Sleep(time.Until(stepOnce(t, w.Client, from)))
+
+		if from.Release(moved.ID()) > 0 {
+			t.Fatal("the member was released before its old registration was deleted")
+		}
+		finish(t, w.Client, from)
+		if n, released := w.registrations(), from.Release(moved.ID()); n != 1 || released != 1 {
+			t.Errorf("after the move, there are %d registrations and %d members are released, want 1 and 1", n, released)
+		}
 	})
 }

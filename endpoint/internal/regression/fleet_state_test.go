@@ -311,3 +311,34 @@ func TestMemberStaysReadyWhileItsTagsAreUpdated(t *testing.T) {
 		}
 	})
 }
+
+// A backup is made while Remove and Set change an endpoint's IP address, and it is restored a day later.
+// The old spec also matches the new endpoint, which the removal in the backup must not delete.
+func TestRestoredRemovalKeepsTheEndpointThatFollowedIt(t *testing.T) {
+	t.Parallel()
+	for _, steps := range []int{0, 1, 2} {
+		bubble(t, fmt.Sprint("backup after step ", steps), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet, static := fleetOf(t, w.Spec), w.Spec
+			finish(t, w.Client, fleet)
+			static.PrivateIPAddress = "10.0.0.77"
+			fleet.Remove(w.Spec.ID())
+			check(t, fleet.Set(static))
+			for range steps {
+				time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+			}
+			backup, err := json.Marshal(fleet)
+			check(t, err)
+			finish(t, w.Client, fleet)
+			time.Sleep(24 * time.Hour)
+
+			before := w.deletions()
+			check(t, json.Unmarshal(backup, fleet))
+			w.resume(fleet)
+			finish(t, w.Client, fleet)
+			if m := fleet.Members()[0]; !m.Ready || m.Err != nil || w.deletions() > before {
+				t.Errorf("after %d deletions, Ready is %t and the error is %v, want the endpoint to be kept", w.deletions()-before, m.Ready, m.Err)
+			}
+		})
+	}
+}
