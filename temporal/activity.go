@@ -113,7 +113,7 @@ func credentialsError(key, cause string) error {
 	return temporal.NewApplicationError("resolve the credentials of "+key+": "+cause, ErrorTypeCredentials)
 }
 
-// step is the activity. When it is cancelled, by a pause or because another worker has the
+// step is the activity. When it is canceled, by the workflow or because another worker has the
 // step, it ends early, and what it has done is its result.
 func (a *activities) step(ctx context.Context, in stepInput) (stepOutput, error) {
 	// Skew is measured here because the workflow cannot tell it from a result that arrives late.
@@ -214,15 +214,17 @@ func output(fleet *endpoint.Fleet, step endpoint.FleetStep, refused []Member, be
 // ctx, or when the worker is told to stop: then the step ends early, and what it has done
 // is its result.
 func alive(ctx context.Context, interval time.Duration) (working context.Context, done func()) {
+	// The response to a heartbeat reports a cancellation, so the first heartbeat precedes any work.
+	activity.RecordHeartbeat(ctx)
 	working, cancel := context.WithCancel(ctx)
 	var beating sync.WaitGroup
 	beating.Go(func() {
 		ticker := time.NewTicker(max(interval, 10*time.Millisecond))
 		defer ticker.Stop()
 		for {
-			activity.RecordHeartbeat(ctx)
 			select {
 			case <-ticker.C:
+				activity.RecordHeartbeat(ctx)
 			case <-activity.GetWorkerStopChannel(ctx):
 				cancel()
 				return

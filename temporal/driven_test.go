@@ -2,8 +2,10 @@ package temporal
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -31,6 +33,36 @@ func drive(t *testing.T) *drivenFleet {
 	return d
 }
 
+// connected returns a fleet whose endpoint is ready.
+func connected(t *testing.T) *drivenFleet {
+	t.Helper()
+	d := drive(t)
+	d.setSpec(d.clouds.Spec)
+	d.settle()
+	return d
+}
+
+// bothWays runs a test on a fake clock, once without a condition and once with it.
+func bothWays(t *testing.T, condition string, test func(*testing.T, bool)) {
+	t.Helper()
+	for _, value := range []bool{false, true} {
+		t.Run(fmt.Sprint(condition, "=", value), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { test(t, value) })
+		})
+	}
+}
+
+// staticSpec returns the clouds' spec with a static IP address.
+func (d *drivenFleet) staticSpec() endpoint.Spec {
+	spec := d.clouds.Spec
+	spec.PrivateIPAddress = "10.0.0.77"
+	return spec
+}
+
+func (d *drivenFleet) privateEndpoints() int {
+	return len(d.clouds.Simulator.Snapshot().PrivateEndpoints)
+}
+
 func (d *drivenFleet) must(err error) {
 	d.t.Helper()
 	if err != nil {
@@ -54,11 +86,20 @@ func (d *drivenFleet) lose() {
 	d.running = false
 }
 
+// end ends the running step, and records its result unless that is lost.
+func (d *drivenFleet) end(out stepOutput, lost bool) {
+	if lost {
+		d.lose()
+		return
+	}
+	d.finish(out, time.Now())
+	d.running = false
+}
+
 func (d *drivenFleet) stepOnce() endpoint.FleetStep {
 	d.t.Helper()
 	out := d.attempt()
-	d.finish(out, time.Now())
-	d.running = false
+	d.end(out, false)
 	return out.Step
 }
 
@@ -147,8 +188,7 @@ func (d *drivenFleet) attemptUntilDeletion() stepOutput {
 		if d.deletions() > 0 {
 			return out
 		}
-		d.finish(out, time.Now())
-		d.running = false
+		d.end(out, false)
 		time.Sleep(time.Until(out.Step.Next))
 	}
 	d.t.Fatal("no step deleted anything")

@@ -15,9 +15,7 @@ import (
 func TestSetAfterALostRemovalRecreatesTheEndpoint(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(t)
-		d.setSpec(d.clouds.Spec)
-		d.settle()
+		d := connected(t)
 		d.loseDeletion()
 		d.newWorker(d.clouds.Simulator.Do)
 		time.Sleep(5 * time.Minute)
@@ -61,7 +59,7 @@ func TestSetAfterALostRemovalDistrustsStaleReads(t *testing.T) {
 		d.setSpec(d.clouds.Spec)
 		d.settle()
 		if d.Last.Step.Ready == 1 && time.Now().Before(until) {
-			t.Errorf("the deleted endpoint is reported as ready; Azure has %d private endpoints", len(d.clouds.Simulator.Snapshot().PrivateEndpoints))
+			t.Errorf("the deleted endpoint is reported as ready; Azure has %d private endpoints", d.privateEndpoints())
 		}
 	})
 }
@@ -71,9 +69,7 @@ func TestSetAfterALostRemovalDistrustsStaleReads(t *testing.T) {
 func TestReleaseAfterALostRemovalAndASetIsRejected(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(t)
-		d.setSpec(d.clouds.Spec)
-		d.settle()
+		d := connected(t)
 		d.loseDeletion()
 		d.setSpec(d.clouds.Spec)
 		if d.release() == nil {
@@ -89,28 +85,19 @@ func TestReleaseAfterALostRemovalAndASetIsRejected(t *testing.T) {
 // deletes it, as it does if the step is not lost.
 func TestRemoveAfterALostReleaseAndASet(t *testing.T) {
 	t.Parallel()
-	for name, lost := range map[string]bool{"finished": false, "lost": true} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := drive(t)
-				d.setSpec(d.clouds.Spec)
-				d.settle()
-				d.must(d.release())
-				out := d.attempt()
-				d.setSpec(d.clouds.Spec)
-				if d.remove(); lost {
-					d.lose()
-				} else {
-					d.finish(out, time.Now())
-				}
-				d.settle()
-				status := d.status(time.Time{})
-				if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) > 0 && status.Failed == 0 && !slices.Contains(status.Unknown, d.ids[0]) {
-					t.Errorf("the endpoint remains, and the status is %v", status)
-				}
-			})
-		})
-	}
+	bothWays(t, "lost", func(t *testing.T, lost bool) {
+		d := connected(t)
+		d.must(d.release())
+		out := d.attempt()
+		d.setSpec(d.clouds.Spec)
+		d.remove()
+		d.end(out, lost)
+		d.settle()
+		status := d.status(time.Time{})
+		if d.privateEndpoints() > 0 && status.Failed == 0 && !slices.Contains(status.Unknown, d.ids[0]) {
+			t.Errorf("the endpoint remains, and the status is %v", status)
+		}
+	})
 }
 
 // The first spec names a subnet that does not exist. A lost step creates the endpoint with the corrected
@@ -126,11 +113,11 @@ func TestRemoveAfterALostStepWithACorrectedSpec(t *testing.T) {
 		d.setSpec(d.clouds.Spec)
 		d.attempt()
 		d.lose()
-		if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 1 {
+		if d.privateEndpoints() != 1 {
 			t.Fatal("the lost step did not create the endpoint")
 		}
 		d.remove()
-		if d.settle(); len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 0 {
+		if d.settle(); d.privateEndpoints() != 0 {
 			t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
 		}
 	})
@@ -140,58 +127,38 @@ func TestRemoveAfterALostStepWithACorrectedSpec(t *testing.T) {
 // rejected, or the status reports that the endpoint was not released.
 func TestReleaseAfterALostReplacementIsRejectedOrReported(t *testing.T) {
 	t.Parallel()
-	for name, lost := range map[string]bool{"finished": false, "lost": true} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := rejectedWithReplacement(t)
-				if out := d.attemptUntilDeletion(); lost {
-					d.lose()
-				} else {
-					d.finish(out, time.Now())
-					d.running = false
-				}
-				if d.release() != nil {
-					return
-				}
-				d.settle()
-				time.Sleep(10 * time.Minute)
-				if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
-					t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
-				}
-			})
-		})
-	}
+	bothWays(t, "lost", func(t *testing.T, lost bool) {
+		d := rejectedWithReplacement(t)
+		d.end(d.attemptUntilDeletion(), lost)
+		if d.release() != nil {
+			return
+		}
+		d.settle()
+		time.Sleep(10 * time.Minute)
+		if status, now := d.status(time.Time{}), d.clouds.Simulator.Snapshot(); status.Failed == 0 {
+			t.Errorf("Release left %d private endpoints and %d registrations, and the status is %q", len(now.PrivateEndpoints), len(now.Connections), status)
+		}
+	})
 }
 
 // A step creates the endpoint. Remove and Set then change its IP address, and another Remove follows.
 // The fleet deletes its endpoint, even if the result of that step is lost.
 func TestRemoveAfterALostCreationAndAnAddressChange(t *testing.T) {
 	t.Parallel()
-	for name, lost := range map[string]bool{"finished": false, "lost": true} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := drive(t)
-				d.setSpec(d.clouds.Spec)
-				if out := d.attempt(); lost {
-					d.lose()
-				} else {
-					d.finish(out, time.Now())
-					d.running = false
-				}
-				if len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 1 {
-					t.Fatal("the step did not create the endpoint")
-				}
-				other := d.clouds.Spec
-				other.PrivateIPAddress = "10.0.0.77"
-				d.remove()
-				d.setSpec(other)
-				d.remove()
-				if d.settle(); len(d.clouds.Simulator.Snapshot().PrivateEndpoints) != 0 {
-					t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
-				}
-			})
-		})
-	}
+	bothWays(t, "lost", func(t *testing.T, lost bool) {
+		d := drive(t)
+		d.setSpec(d.clouds.Spec)
+		d.end(d.attempt(), lost)
+		if d.privateEndpoints() != 1 {
+			t.Fatal("the step did not create the endpoint")
+		}
+		d.remove()
+		d.setSpec(d.staticSpec())
+		d.remove()
+		if d.settle(); d.privateEndpoints() != 0 {
+			t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
+		}
+	})
 }
 
 // An endpoint has failed as unusable, and a running step has taken a spec that allows its replacement.

@@ -27,7 +27,7 @@ import (
 // once the Set is accepted, and three once the Remove is accepted.
 func TestRecoverAfterEveryEvent(t *testing.T) {
 	t.Parallel()
-	for _, path := range []string{history, historyOfOne, historyOfTwo, historyOfThree} {
+	for _, path := range []string{history, historyOfOne, historyOfTwo, historyOfThree, historyOfFour} {
 		reader, want, pauses := historyReader{converter: converter.GetDefaultDataConverter()}, 0, 0
 		for _, event := range read(t, path).GetEvents() {
 			switch event.GetWorkflowExecutionUpdateAcceptedEventAttributes().GetAcceptedRequest().GetInput().GetName() {

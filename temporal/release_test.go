@@ -310,9 +310,7 @@ func TestMemoAndAttributesAgree(t *testing.T) {
 func TestReleaseAfterACanceledRemovalIsRejectedOrTakesEffect(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(t)
-		d.setSpec(d.clouds.Spec)
-		d.settle()
+		d := connected(t)
 		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
 		d.remove()
 		d.stepOnce()
@@ -333,66 +331,48 @@ func TestReleaseAfterACanceledRemovalIsRejectedOrTakesEffect(t *testing.T) {
 // not match, and is removed. The released endpoint is not deleted.
 func TestReleaseThenSetForgetsTheReleasedEndpoint(t *testing.T) {
 	t.Parallel()
-	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := drive(t)
-				d.setSpec(d.clouds.Spec)
-				d.settle()
-				if d.must(d.release()); stepBetween {
-					d.settle()
-				}
-				other := d.clouds.Spec
-				other.PrivateIPAddress = "10.0.0.77"
-				d.setSpec(other)
-				d.settle()
-				d.remove()
-				if d.settle(); d.deletions() != 0 {
-					t.Errorf("%d deletions hit the released endpoint", d.deletions())
-				}
-			})
-		})
-	}
+	bothWays(t, "step between", func(t *testing.T, stepBetween bool) {
+		d := connected(t)
+		if d.must(d.release()); stepBetween {
+			d.settle()
+		}
+		d.setSpec(d.staticSpec())
+		d.settle()
+		d.remove()
+		if d.settle(); d.deletions() != 0 {
+			t.Errorf("%d deletions hit the released endpoint", d.deletions())
+		}
+	})
 }
 
 // A removal has failed without deleting anything, and Release gives it up. A later Set with another IP
 // address is an ordinary mismatch, so nothing is deleted.
 func TestReleaseThenSetDoesNotReviveARemoval(t *testing.T) {
 	t.Parallel()
-	for name, stepBetween := range map[string]bool{"a step in between": true, "no step in between": false} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				d := drive(t)
-				d.setSpec(d.clouds.Spec)
-				d.settle()
-				d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusConflict, Code: "ScopeLocked"}))
-				d.remove()
-				if d.settle(); d.Last.Step.Failed != 1 {
-					t.Fatal("the removal did not fail")
-				}
-				if d.must(d.release()); stepBetween {
-					d.settle()
-				}
-				other := d.clouds.Spec
-				other.PrivateIPAddress = "10.0.0.77"
-				d.setSpec(other)
-				d.settle()
-				time.Sleep(2 * time.Hour) // until the next drift check
-				if d.settle(); d.deletions() != 0 {
-					t.Errorf("%d deletions hit the released endpoint", d.deletions())
-				}
-			})
-		})
-	}
+	bothWays(t, "step between", func(t *testing.T, stepBetween bool) {
+		d := connected(t)
+		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusConflict, Code: "ScopeLocked"}))
+		d.remove()
+		if d.settle(); d.Last.Step.Failed != 1 {
+			t.Fatal("the removal did not fail")
+		}
+		if d.must(d.release()); stepBetween {
+			d.settle()
+		}
+		d.setSpec(d.staticSpec())
+		d.settle()
+		time.Sleep(2 * time.Hour) // until the next drift check
+		if d.settle(); d.deletions() != 0 {
+			t.Errorf("%d deletions hit the released endpoint", d.deletions())
+		}
+	})
 }
 
 // A Release that was accepted just before a deletion began is reported until it is repeated.
 func TestIgnoredReleaseIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		d := drive(t)
-		d.setSpec(d.clouds.Spec)
-		d.settle()
+		d := connected(t)
 		d.remove()
 		d.stepOnce()
 		d.accept(change{Release: d.ids})

@@ -14,7 +14,8 @@ import (
 
 // Histories are what a Temporal server wrote of a fleet of four: endpoints that come to be, a
 // pause, looks at all and a removal; the first of a run without a version, the others of versions 1
-// to 3. The test TestHistory of internal/servertest rewrites the last one with -update. They are
+// to 4. The last one also has a canceled step.
+// The test TestHistory of internal/servertest rewrites the last one with -update. They are
 // kept as they are while workflows that were begun with them may still run: a change of the
 // workflow that does not replay them needs another version.
 const (
@@ -22,6 +23,7 @@ const (
 	historyOfOne   = "testdata/history-1.json"
 	historyOfTwo   = "testdata/history-2.json"
 	historyOfThree = "testdata/history-3.json"
+	historyOfFour  = "testdata/history-4.json"
 )
 
 // read returns a history.
@@ -54,7 +56,7 @@ func replayer(run any) worker.WorkflowReplayer {
 
 func TestReplay(t *testing.T) {
 	t.Parallel()
-	for _, path := range []string{history, historyOfOne, historyOfTwo, historyOfThree} {
+	for _, path := range []string{history, historyOfOne, historyOfTwo, historyOfThree, historyOfFour} {
 		if err := replay(t, path, Workflow); err != nil {
 			t.Errorf("%s: %v", path, err)
 		}

@@ -51,7 +51,8 @@ type Status struct {
 	// the rest is how it was. Set starts it again with all that it had. "" while it runs.
 	Ended string `json:",omitempty"`
 	// Unknown are endpoints that a recent Remove or Release ignored because they were not in
-	// the fleet. At most 20 are listed.
+	// the fleet. At most 20 are listed. The next step that applies any Remove or Release replaces
+	// the list.
 	Unknown []EndpointID `json:",omitempty"`
 	// Steps counts the steps since the fleet was started, Requests their requests to TiDB
 	// Cloud.

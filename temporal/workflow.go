@@ -55,8 +55,10 @@ const (
 	// shows a cloud that refuses.
 	versionClocks = 2
 	// versionWakes recomputes its timer after every accepted change.
-	versionWakes   = 3
-	currentVersion = versionWakes
+	versionWakes = 3
+	// versionCancels cancels a step whose input is out of date, and keeps the pace after a canceled step.
+	versionCancels = 4
+	currentVersion = versionCancels
 )
 
 // Workflow keeps the fleet of one API key: it takes a step when one is due and sleeps in
@@ -217,9 +219,16 @@ func (e *entity) step(run workflow.Context) error {
 	}
 	var out stepOutput
 	in := stepInput{Config: e.config, Fleet: e.Fleet, Changes: e.taken, Resumed: e.Lost}
-	err := workflow.ExecuteActivity(ctx, ActivityName, in).Get(ctx, &out)
-	if err != nil && ctx.Err() != nil && run.Err() == nil { // a pause has cancelled the step between two tries
+	result := workflow.ExecuteActivity(ctx, ActivityName, in)
+	if e.version >= versionCancels {
+		e.cancelIfOutdated(ctx, result)
+	}
+	err := result.Get(ctx, &out)
+	if err != nil && ctx.Err() != nil && run.Err() == nil { // canceled, but an attempt may have done something
 		e.abandon()
+		if e.version >= versionCancels {
+			e.stepped = workflow.Now(run)
+		}
 		return nil
 	}
 	if err != nil {

@@ -2,6 +2,7 @@ package servertest
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"os"
 	"sync"
@@ -37,6 +38,9 @@ func (w *world) hereOn(queue string, deployment worker.DeploymentOptions) (stop 
 	w.t.Cleanup(connection.Close)
 	work := worker.New(connection, queue, worker.Options{WorkerStopTimeout: 10 * time.Second, DeploymentOptions: deployment})
 	temporal.Register(work, func(context.Context, string) (*endpoint.Client, error) {
+		if w.sealed.Load() {
+			return nil, errors.New("the vault is sealed")
+		}
 		clouds, err := endpointtest.New(&endpointtest.Options{World: w.sim, EndpointOptions: endpoint.ClientOptions{PollFrequency: 30 * time.Second / speed}})
 		if err != nil {
 			return nil, err
@@ -112,7 +116,7 @@ func (w *world) largest(ctx context.Context) (most int) {
 }
 
 // TestHistory writes the history that the module temporal replays, as a server has it:
-// endpoints that get ready, a pause, looks for drift and a removal.
+// a canceled step, endpoints that get ready, a pause, looks for drift and a removal.
 func TestHistory(t *testing.T) {
 	t.Parallel()
 	config := quick()
@@ -122,9 +126,12 @@ func TestHistory(t *testing.T) {
 	defer cancel()
 	w.here()
 	specs := w.specs(2, 4)
-	if err := w.fleets.Set(ctx, key, specs...); err != nil {
-		t.Fatal(err)
-	}
+	w.sealed.Store(true)
+	w.must(w.fleets.Set(ctx, key, specs...))
+	w.until(ctx, retrying)
+	specs[0].MaxReplacements++
+	w.must(w.fleets.Set(ctx, key, specs...))
+	w.sealed.Store(false)
 	w.until(ctx, ready(4))
 	if err := w.fleets.Pause(ctx, key); err != nil {
 		t.Fatal(err)
@@ -158,7 +165,7 @@ func TestHistory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile("../../testdata/history-3.json", append(text, '\n'), 0o644); err != nil {
+		if err := os.WriteFile("../../testdata/history-4.json", append(text, '\n'), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -58,6 +59,8 @@ func TestMain(m *testing.M) {
 // world is both clouds behind TLS and a Temporal server, with workers as processes of
 // their own.
 type world struct {
+	sealed atomic.Bool // Resolve fails on the workers of here and hereOn
+
 	t        *testing.T
 	sim      *simulator.Simulator
 	clouds   *httptest.Server
