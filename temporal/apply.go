@@ -17,7 +17,7 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	for _, k := range slices.Sorted(maps.Keys(byKey)) {
 		p.all = append(p.all, byKey[k])
 	}
-	for slices.ContainsFunc(p.all, func(s *sequence) bool { return strings.Contains(strings.TrimRight(s.calls, callLost), callLost) }) {
+	for slices.ContainsFunc(p.all, (*sequence).continuesAfterLoss) {
 		p.repeatLostStep()
 	}
 	p.play(p.all)
@@ -48,14 +48,12 @@ type player struct {
 func (p *player) repeatLostStep() {
 	steps := 0
 	for _, s := range p.all {
-		steps = max(steps, strings.Count(s.calls, callLost))
+		steps = max(steps, s.lostSteps())
 	}
-	taken := without(p.all, func(s *sequence) bool { return strings.Count(s.calls, callLost) < steps })
-	p.set(p.unopposed(p.play(taken)))
+	taken := without(p.all, func(s *sequence) bool { return s.lostSteps() < steps })
+	p.set(unopposed(p.fleet, p.play(taken)))
 	for _, s := range taken {
-		for call := ""; call != callLost; {
-			call, _ = s.next()
-		}
+		s.skipLostStep()
 	}
 	if data, err := p.fleet.MarshalJSON(); err == nil { // otherwise the step fails when it saves the fleet
 		_ = p.fleet.UnmarshalJSON(data) // it accepts what MarshalJSON returns
@@ -71,7 +69,7 @@ func (p *player) play(all []*sequence) (last []*sequence) {
 		var early []*sequence
 		last = nil
 		for _, s := range starting(all, callSet) {
-			if s.calls == callSet || strings.HasPrefix(s.calls, callSet+callLost) {
+			if s.atLastSet() {
 				last = append(last, s)
 			} else {
 				early = append(early, s)
@@ -80,14 +78,16 @@ func (p *player) play(all []*sequence) (last []*sequence) {
 		if len(early) == 0 {
 			return last
 		}
-		ready := p.unopposed(early)
+		ready := unopposed(p.fleet, early)
 		if len(ready) == 0 {
-			ready = p.unopposed(slices.Concat(early, last))
+			ready = unopposed(p.fleet, slices.Concat(early, last))
 		}
-		if p.set(ready); len(ready) == 0 { // other members keep the IP addresses
-			for _, s := range early {
-				s.next()
-			}
+		if len(ready) > 0 {
+			p.set(ready)
+			continue
+		}
+		for _, s := range early { // skip these specs, because other members keep their IP addresses
+			s.next()
 		}
 	}
 }
@@ -102,7 +102,8 @@ func (p *player) take(all []*sequence) (ids []EndpointID) {
 	for _, s := range all {
 		call, _ := s.next()
 		_, known := p.fleet.Member(s.id)
-		ids, p.unknown[s] = append(ids, s.id), !known && (call == callRemove || !s.withdrawn)
+		p.unknown[s] = !known && (call == callRemove || !s.withdrawn)
+		ids = append(ids, s.id)
 	}
 	return ids
 }
@@ -125,41 +126,6 @@ func (p *player) set(all []*sequence) {
 		_, specs[i] = s.next()
 	}
 	setPossible(p.fleet, specs) // only an endpoint's last spec is reported
-}
-
-// unopposed returns the sequences whose next specs can be set together, because no other member keeps
-// their IP addresses. Of those that request the same IP address, it prefers its holder, then the first.
-func (p *player) unopposed(all []*sequence) []*sequence {
-	address := func(spec endpoint.Spec) string {
-		return strings.ToLower(spec.SubnetID.String()) + " " + spec.PrivateIPAddress
-	}
-	holders := map[string]string{}
-	for _, m := range p.fleet.Members() {
-		if m.Next != nil {
-			holders[address(*m.Next)] = key(m.Spec.EndpointID)
-		} else if !m.Removing {
-			holders[address(m.Spec)] = key(m.Spec.EndpointID)
-		}
-	}
-	moves, requested, waiter := map[string]bool{}, map[string]bool{}, map[string]string{}
-	for _, s := range all {
-		if k, wanted := key(s.id), address(s.specs[0]); s.specs[0].PrivateIPAddress == "" || holders[wanted] == k {
-			moves[k], requested[wanted] = true, true
-		}
-	}
-	for _, s := range all {
-		if k, wanted := key(s.id), address(s.specs[0]); !requested[wanted] {
-			if moves[k], requested[wanted] = true, true; holders[wanted] != "" {
-				waiter[holders[wanted]] = k
-			}
-		}
-	}
-	for holder := range waiter {
-		for ; !moves[holder] && moves[waiter[holder]]; holder = waiter[holder] {
-			delete(moves, waiter[holder])
-		}
-	}
-	return without(all, func(s *sequence) bool { return !moves[key(s.id)] })
 }
 
 // setPossible sets all specs that can be set, and returns the others with their errors.

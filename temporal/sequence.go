@@ -92,6 +92,26 @@ func (s *sequence) then(later *sequence) *sequence {
 	return short
 }
 
+// lostSteps counts the lost steps that took calls of the sequence.
+func (s *sequence) lostSteps() int { return strings.Count(s.calls, callLost) }
+
+// continuesAfterLoss reports whether a call follows a lost step.
+func (s *sequence) continuesAfterLoss() bool {
+	return strings.Contains(strings.TrimRight(s.calls, callLost), callLost)
+}
+
+// skipLostStep takes the first lost step and the calls before it out of the sequence.
+func (s *sequence) skipLostStep() {
+	for call := ""; call != callLost; {
+		call, _ = s.next()
+	}
+}
+
+// atLastSet reports whether only a Set is left before the next lost step or the end.
+func (s *sequence) atLastSet() bool {
+	return s.calls == callSet || strings.HasPrefix(s.calls, callSet+callLost)
+}
+
 // taken returns the calls that lost steps took.
 func (s *sequence) taken() string { return s.calls[:strings.LastIndex(s.calls, callLost)+1] }
 
