@@ -40,7 +40,7 @@ func (e *Endpoint) identify(unconfirmed bool) {
 func (e *Endpoint) beginCall() identity {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.endingSeen, e.known = false, cmp.Or(e.known, e.known.after(e.snapshot))
+	e.endingSeen = false
 	return e.known
 }
 
@@ -57,7 +57,7 @@ func (e *Endpoint) identified() (EndpointSnapshot, error) {
 		return read, nil
 	case known.unconfirmed:
 		fault.Found = "the endpoint or its registration was just deleted, so the last read may be stale"
-	case known != identity{} && known.registration != read.Connection.ID:
+	case known.registration != read.Connection.ID:
 		fault.Found = "the endpoint has another registration, and the call that read it did not finish"
 	default:
 		return read, nil

@@ -3,6 +3,7 @@ package endpoint
 import (
 	"context"
 	"errors"
+	"time"
 )
 
 // toward refreshes the endpoint and runs until the goal is reached.
@@ -12,21 +13,19 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 			return nil, err
 		}
 	}
-	known, registered := e.beginCall(), e.Snapshot().Connection.Status.registered()
+	known, registered, start := e.beginCall(), e.Snapshot().Connection.Status.registered(), time.Now()
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
-	if err != nil {
-		return nil, err
-	}
 	if goal.registrationOnly {
 		run.recorded, run.Unproven = known.registration, registered || known.registered
 	}
-	switch err = run.finish(ctx); {
-	case err != nil:
-	case goal.keeps:
-		e.identify(false)
-	default:
-		e.mu.Lock()
-		defer e.mu.Unlock()
+	if err == nil {
+		err = run.finish(ctx)
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err != nil {
+		e.known.unconfirmed = e.known.unconfirmed || e.service.client.seen.isRetired(e.snapshot.Connection.ID, start)
+	} else if !goal.keeps {
 		e.known.registered = false
 	}
 	return run, err

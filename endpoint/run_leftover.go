@@ -78,7 +78,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	}
 	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
 	switch {
-	case gone && (confirming || r.ServiceGone) && !r.Begun.remove: // without a service, a failed read leaves an empty snapshot
+	case gone && (confirming || r.ServiceGone) && (!r.Begun.remove || r.Unproven): // without a service, a failed read leaves an empty snapshot
 		return "the last read did not show the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
 	case gone && registration == "":
 		return "the private endpoint has been deleted in Azure, and no registration was listed", false

@@ -1,7 +1,10 @@
 package regression
 
 import (
+	"context"
 	"errors"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -216,6 +219,95 @@ func TestUnregisterAfterAcceptAndAStaleRefresh(t *testing.T) {
 		check(t, ep.Unregister(t.Context(), nil))
 		if time.Sleep(time.Hour); w.registrations() > 0 {
 			t.Error("Unregister succeeds, and this remains:", w.remains())
+		}
+	})
+}
+
+// connectWithALostAcceptance connects the testbed's endpoint while TiDB Cloud's reads lag by 30 seconds.
+// The response to the registration is lost.
+func (w testbed) connectWithALostAcceptance(all bool) (ep *endpoint.Endpoint) {
+	w.t.Helper()
+	check(w.t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true}))
+	lost := false
+	client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err == nil && !lost && r.Method == http.MethodPost && w.registrations() > 0 {
+			lost = true
+			return nil, errors.Join(errors.New("connection reset"), response.Body.Close())
+		}
+		return response, err
+	})
+	var err error
+	if all {
+		for result := range client.ConnectAll(w.t.Context(), []endpoint.Spec{w.Spec}, nil) {
+			ep, err = result.Endpoint, result.Err
+		}
+	} else {
+		ep, err = client.Connect(w.t.Context(), w.Spec, nil)
+	}
+	check(w.t, err)
+	check(w.t, w.Simulator.SetReadLag(simulator.ReadLag{}))
+	return ep
+}
+
+// Connect recovers from a lost response to its registration. The endpoint is later disconnected, and another
+// team uses the name in another subnet. The first team's Endpoint must spare that connection.
+func TestEndpointOfALostAcceptanceSparesANeighbor(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Connect and Delete", "Connect and Unregister", "ConnectAll and Delete", "ConnectAll and Unregister"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			ep, theirs := w.connectWithALostAcceptance(strings.HasPrefix(name, "ConnectAll")), w.Spec
+			check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+			time.Sleep(time.Hour)
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+			seen := w.connect(theirs)
+			var err error
+			if strings.HasSuffix(name, "Delete") {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+			} else {
+				err = ep.Unregister(t.Context(), nil)
+			}
+			if !errors.Is(err, endpoint.ErrMismatch) {
+				check(t, err)
+			}
+			if !w.works(seen) {
+				t.Errorf("the call returns %v, and has removed the working connection of another subnet", err)
+			}
+		})
+	}
+}
+
+// Connect recovers from a lost response to its registration. Its Endpoint must give a connection string.
+func TestConnectionStringAfterALostAcceptance(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		_, err := w.connectWithALostAcceptance(false).ConnectionString(endpoint.FormatGoDriver, nil)
+		check(t, err)
+	})
+}
+
+// Delete deletes the private endpoint and runs out of time while Azure's reads still show it. The Endpoint
+// must not give a connection string for what it has just deleted.
+func TestNoConnectionStringAfterAnInterruptedDelete(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		//nolint:staticcheck // deprecated, but still supported
+		if err := ep.Delete(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+			t.Fatalf("got %v, want an interruption after the private endpoint was deleted", err)
+		}
+		switch _, err := ep.ConnectionString(endpoint.FormatGoDriver, nil); {
+		case err == nil:
+			t.Error("the endpoint that the client has deleted has a connection string")
+		case !errors.Is(err, endpoint.CodeNotReady):
+			t.Fatal(err)
 		}
 	})
 }

@@ -225,3 +225,33 @@ func TestInterruptedDisconnectDoesNotDenyAnUnlistedRegistration(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is disconnected right after its creation. Azure accepts the deletion and then fails it, while
+// a lagging replica shows neither the operation nor the endpoint. Disconnect runs out of time during its
+// confirmation, and its error must not say that the private endpoint is deleted.
+func TestInterruptedConfirmationClaimsNoDeletion(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		created, deleted := time.Now(), false
+		w.createInAzure(w.Spec, w.ServiceID)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Operations: 30 * time.Second, Steady: true}))
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no"))
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			deleted = deleted || r.Method == http.MethodDelete
+			if deleted && readsEndpoint(r, w.Spec) && time.Since(created) < 115*time.Second {
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		err := client.Disconnect(ctx, w.Spec, nil)
+		if time.Sleep(time.Hour); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Fatalf("got %v, want an interruption and a remaining endpoint", err)
+		}
+		if strings.Contains(err.Error(), "has been deleted in Azure") {
+			t.Errorf("the private endpoint remains, but the error says: %v", err)
+		}
+	})
+}
