@@ -93,7 +93,7 @@ func (r *fleetRun) plan(ctx context.Context) (*document, error) {
 	failed, invalid := 0, 0
 	for i, p := range items {
 		text.WriteString(p.text(w))
-		if d.rows = append(d.rows, p.row(w)); i < len(members) || r.options.delete {
+		if d.rows = append(d.rows, p.row(w)); i < len(members) || r.options.delete && p.err == nil {
 			d.names = append(d.names, p.plan.Endpoint.ID.String())
 		}
 		if len(p.plan.Actions) > 0 || len(p.plan.Warnings) > 0 {

@@ -82,7 +82,7 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		if orphan.Reused { // disconnect rejects an endpoint of another service
 			remedy = fmt.Sprintf("the name is now used for another cluster or node group, so delete the registration at node group %s of cluster %s on the Networking page of the TiDB Cloud console", orphan.NodeGroup.ID, orphan.NodeGroup.Cluster)
 		}
-		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure or could not be read, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
 	}
 	for _, subscription := range r.deletions.Unsearched {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))

@@ -495,3 +495,38 @@ func TestPruningWithAnotherProfileDoesNotRelocateAFleet(t *testing.T) {
 		}
 	})
 }
+
+// A team deletes its resource group, and with it the role assignment, so Azure denies reads of the
+// endpoint. Its entry is then removed. Pruning must warn about the registration that remains.
+func TestPruningWarnsOfARegistrationWhoseResourceGroupWasDeleted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.applyFleet(shop("a", "b\n  resourceGroup: apps\n  subnet: "+f.s.defaults.subnet))
+		f.deleteInAzure(f.onlyID("b"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Cloud: "azure", Path: "resourceGroups/apps/**", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1,
+		}))
+		d, err := f.planFleet(shop("a")).apply(t.Context())
+		f.check(err)
+		if f.hasRegistration("b") && len(d.warnings) == 0 {
+			t.Error("the registration of b remains without a warning")
+		}
+	})
+}
+
+func TestDeleteNamesOnlyTheEndpointsThatItDeletes(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "b\n  cluster: '"+f.sim.AddCluster(simulator.Cluster{}).ClusterID+"'"))
+		want := f.inAzure("a")
+		file, err := parseFleet(strings.NewReader(shop("a")))
+		f.check(err)
+		r, err := (&app{}).newFleetRun(t.Context(), f.s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
+		f.check(err)
+		for _, run := range []func(context.Context) (*document, error){r.plan, r.apply} {
+			if d, err := run(t.Context()); err == nil || !slices.Equal(d.names, want) {
+				t.Errorf("got %q, %v, want only %q and an error for the endpoint of the other cluster", d.names, err, want)
+			}
+		}
+	})
+}

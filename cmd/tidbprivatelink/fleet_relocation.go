@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -54,46 +55,55 @@ func (r *fleetRun) statesSubscription(i int) bool {
 	return stated.subscription != "" || !nameAlone(entry.Endpoint) || strings.Count(typedID(w.subnet), "/") > 1
 }
 
-// checkPrunedRelocation rejects a new entry without a subscription or resource group if pruning would
-// delete an endpoint with its name. Other defaults or another subnet have then changed the entry's ID.
-func (r *fleetRun) checkPrunedRelocation(specs []endpoint.Spec) error {
+// prunedByName returns the targets of --prune by lowercase name.
+func (r *fleetRun) prunedByName() map[string][]prune.Target {
 	if !r.options.prune {
 		return nil
 	}
-	pruned := map[string]privatelink.PrivateEndpointID{}
+	pruned := map[string][]prune.Target{}
 	for _, target := range r.deletions.Targets {
-		if target.Err == nil {
-			pruned[strings.ToLower(target.Spec.EndpointID.Name)] = target.Spec.EndpointID
-		}
+		key := strings.ToLower(target.Spec.EndpointID.Name)
+		pruned[key] = append(pruned[key], target)
 	}
+	return pruned
+}
+
+// checkPrunedRelocation rejects an entry without a subscription or resource group if pruning would
+// delete an endpoint with its name, unless the fleet already owns the entry's endpoint. Other defaults
+// or another subnet have then changed the entry's ID.
+func (r *fleetRun) checkPrunedRelocation(pruned map[string][]prune.Target) error {
 	var problems entryProblems
-	for i, spec := range specs {
-		switch old, ok := pruned[strings.ToLower(spec.EndpointID.Name)]; {
-		case !ok || r.members[i].Exists || r.members[i].Err != nil:
-		case !strings.EqualFold(old.SubscriptionID, spec.EndpointID.SubscriptionID) && !r.statesSubscription(i):
-			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" in the entry to keep the endpoint, or "subscription: %[2]s" to move it`,
-				old.SubscriptionID, spec.EndpointID.SubscriptionID))
-		case !r.statesGroup(i):
-			problems.add(r.file.where(i), misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" in the entry to keep the endpoint, or "resourceGroup: %[2]s" to move it`,
-				old.ResourceGroupName, spec.EndpointID.ResourceGroupName))
+	for i, m := range r.members {
+		if owned := m.Exists && ownertag.Owns(r.file.Name, m.Spec.Tags); !owned && m.Err == nil {
+			problems.add(r.file.where(i), r.relocation(i, pruned[strings.ToLower(m.Spec.EndpointID.Name)]))
 		}
 	}
 	return problems.usageError()
 }
 
+// relocation returns an error if entry i could refer to one of the targets with other defaults.
+func (r *fleetRun) relocation(i int, targets []prune.Target) error {
+	id := r.members[i].Spec.EndpointID
+	for _, target := range targets {
+		switch old := target.Spec.EndpointID; {
+		case target.Err != nil:
+		case !strings.EqualFold(old.SubscriptionID, id.SubscriptionID) && !r.statesSubscription(i):
+			return misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" in the entry to keep the endpoint, or "subscription: %[2]s" to move it`,
+				old.SubscriptionID, id.SubscriptionID)
+		case !r.statesGroup(i):
+			return misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" in the entry to keep the endpoint, or "resourceGroup: %[2]s" to move it`,
+				old.ResourceGroupName, id.ResourceGroupName)
+		}
+	}
+	return nil
+}
+
 // checkEmptyFields rejects an entry with an empty field if pruning would delete an endpoint with the
 // entry's name. An unset template variable has then moved the entry to a default location.
-func (r *fleetRun) checkEmptyFields(specs []endpoint.Spec) error {
-	if !r.options.prune {
-		return nil
-	}
-	pruned := map[string]bool{}
-	for _, target := range r.deletions.Targets {
-		pruned[strings.ToLower(target.Spec.EndpointID.Name)] = true
-	}
+func (r *fleetRun) checkEmptyFields(pruned map[string][]prune.Target) error {
 	var problems entryProblems
-	for i, spec := range specs {
-		if pruned[strings.ToLower(spec.EndpointID.Name)] {
+	for i, m := range r.members {
+		if len(pruned[strings.ToLower(m.Spec.EndpointID.Name)]) > 0 {
 			problems.add(r.file.where(i), r.file.emptyFields[i])
 		}
 	}

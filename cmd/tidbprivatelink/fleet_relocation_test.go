@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -135,4 +136,61 @@ func TestChangingTheSubnetOfAnEntryKeepsItsEndpoint(t *testing.T) {
 			})
 		})
 	}
+}
+
+// pruneUnlessRefused applies a file with --prune, unless the command rejects the file.
+func (f *fixture) pruneUnlessRefused(text string) {
+	f.t.Helper()
+	file, err := parseFleet(strings.NewReader(text))
+	f.check(err)
+	r, err := (&app{}).newFleetRun(f.t.Context(), f.s, file, fleetOptions{prune: true, yes: true, changed: func(string) bool { return false }})
+	if exitOf(err) == exitUsage {
+		return
+	}
+	f.check(err)
+	f.check(r.checkLimit())
+	_, err = r.apply(f.t.Context())
+	f.check(err)
+}
+
+// A developer has an endpoint with the same name in the sandbox that their profile selects. Applying the
+// unchanged file with --prune must not adopt that endpoint and delete the one that the fleet owns.
+func TestPruningWithAnotherProfileKeepsAnEndpointThatHasANamesake(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("orders\n  subnet: vnet/default", "billing\n  resourceGroup: "+worldGroup)
+		f.applyFleet(file)
+		owned := f.onlyID("orders").String()
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "sandbox", AddressPrefix: "10.9.0.0/16"})
+		_, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: subnet})
+		f.check(err)
+		f.s.defaults.resourceGroup = "sandbox"
+		f.pruneUnlessRefused(file)
+		if !slices.Contains(f.inAzure("orders"), owned) {
+			t.Errorf("%s was deleted, although the file has not changed", owned)
+		}
+	})
+}
+
+// Two entries have the same name in different subscriptions, and one of them is removed. The other one
+// sets no subscription, so pruning with another default subscription must be rejected.
+func TestPruningWithAnotherSubscriptionChecksEveryEndpointWithTheName(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		subscriptions := []string{f.sim.AddSubscription(simulator.AzureRoleContributor), f.sim.AddSubscription(simulator.AzureRoleContributor)}
+		slices.Sort(subscriptions)
+		for _, subscription := range subscriptions {
+			for _, group := range []string{"apps", "old"} {
+				f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: subscription, ResourceGroup: group})
+			}
+		}
+		fixed := "\n  subscription: " + f.s.defaults.subscription
+		file := shop("a"+fixed, "b"+fixed, "db\n  resourceGroup: apps\n  subnet: vnet/default")
+		f.s.defaults.subscription = subscriptions[0]
+		f.applyFleet(file + "- {endpoint: db, resourceGroup: old, subnet: vnet/default, subscription: " + subscriptions[1] + "}\n")
+		f.s.defaults.subscription = subscriptions[1]
+		f.pruneUnlessRefused(file)
+		listed := privatelink.PrivateEndpointID{SubscriptionID: subscriptions[0], ResourceGroupName: "apps", Name: "db"}
+		if !slices.Contains(f.inAzure("db"), listed.String()) {
+			t.Errorf("%s was deleted, although its entry has not changed", listed)
+		}
+	})
 }

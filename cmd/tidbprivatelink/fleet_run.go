@@ -56,10 +56,11 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 			return nil, err
 		}
 	}
-	if err := r.checkEmptyFields(specs); err != nil {
+	pruned := r.prunedByName()
+	if err := r.checkEmptyFields(pruned); err != nil {
 		return nil, err
 	}
-	return r, r.checkPrunedRelocation(specs)
+	return r, r.checkPrunedRelocation(pruned)
 }
 
 // readable returns the specs that may be connected, and the index of each in the file.
@@ -130,7 +131,7 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 			status = "Not deleted"
 			undeleted++
 		}
-		if rows = append(rows, []string{lastSegment(deletion.ID), status, deletion.PrivateIPAddress, ""}); r.options.delete {
+		if rows = append(rows, []string{lastSegment(deletion.ID), status, deletion.PrivateIPAddress, ""}); r.options.delete && deletion.Deleted {
 			d.names = append(d.names, deletion.ID)
 		}
 	}

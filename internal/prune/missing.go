@@ -42,7 +42,8 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 		case errors.Is(err, privatelink.ErrNotFound):
 			return lasting(r.EndpointState), nil
 		case inaccessible(err):
-			return false, nil
+			// Deleting a resource group also deletes its role assignments, so only TiDB Cloud's message can tell.
+			return r.Message != "" && lasting(r.EndpointState), nil
 		case err != nil:
 			return false, err
 		}
