@@ -13,15 +13,18 @@ import (
 // auditedEndpoint is an endpoint with its findings at one node group.
 type auditedEndpoint struct {
 	id       string
-	state    string
+	current  surveyed // read after the audit
 	findings []endpoint.Finding
 }
 
-// disposable reports whether everything with the endpoint's ID can be deleted. The ID of an
-// orphaned registration may now belong to a working endpoint of another service.
+// disposable reports whether everything with the endpoint's ID can be deleted. The ID of an orphaned
+// registration may now belong to a working endpoint, so Azure must confirm that it has none.
 func (e auditedEndpoint) disposable() bool {
-	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool { return len(f.SafeToDelete) > 0 })
-	return safe && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.state)
+	inAzure := e.current.endpoint.ProvisioningState != ""
+	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
+		return slices.Contains(f.SafeToDelete, endpoint.OriginAzure) || !inAzure && len(f.SafeToDelete) > 0
+	})
+	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.current.state())
 }
 
 // auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state as "status"
@@ -40,7 +43,7 @@ func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Find
 		all[index[key]].findings = append(all[index[key]].findings, f)
 	}
 	for i, e := range s.survey(ctx, listed) {
-		all[i].state = e.state()
+		all[i].current = e
 	}
 	return all
 }
@@ -58,12 +61,12 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 	var notes explanations
 	rows := [][]string{{"ENDPOINT", "STATE", "FINDING", "SAFE TO DELETE"}}
 	for _, e := range endpoints {
-		fix := e.findings[0]
+		fix, state := e.findings[0], e.current.state()
 		for _, f := range e.findings {
 			command := m.command(f, e.disposable())
-			rows = append(rows, []string{short[e.id], e.state, string(f.Kind), strings.Join(originsOf(f), ", ")})
-			view.Findings = append(view.Findings, viewFinding(f, e.state, command))
-			d.cells = append(d.cells, []string{f.EndpointID, e.state, string(f.Kind), strings.Join(originsOf(f), ","), command})
+			rows = append(rows, []string{short[e.id], state, string(f.Kind), strings.Join(originsOf(f), ", ")})
+			view.Findings = append(view.Findings, viewFinding(f, state, command))
+			d.cells = append(d.cells, []string{f.EndpointID, state, string(f.Kind), strings.Join(originsOf(f), ","), command})
 			if f.Kind != endpoint.FindingKindNotRegistered && len(f.SafeToDelete) > 0 {
 				fix = f
 			}
@@ -71,7 +74,7 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 				notes.add(short[e.id], f.Found+"; "+f.Remedy)
 			}
 		}
-		if e.state != stateActive { // no command can tell which working duplicate is in use
+		if state != stateActive { // no command can tell which working duplicate is in use
 			commands = append(commands, "  "+m.command(fix, e.disposable()))
 		}
 		if e.disposable() && !slices.Contains(d.names, e.id) {

@@ -129,12 +129,16 @@ func (m mender) command(f endpoint.Finding, disposable bool) string {
 	} else if disposable {
 		verb = "disconnect"
 	}
-	line := []string{verb, names{}.shortest(m.defaults, nil, f.EndpointID)}
+	var w wish
+	if subnet, err := (names{}).subnetID(m.defaults, m.defaults.subnet); verb == "connect" && m.defaults.subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
+		w.subnet = f.SubnetID.String()
+	}
+	line := []string{verb, names{}.shortest(m.defaults, w, nil, f.EndpointID)}
 	if f.NodeGroup.Cluster != "" && f.NodeGroup != m.implied {
 		line = append(line, "--cluster", f.NodeGroup.Cluster, "--node-group", f.NodeGroup.ID)
 	}
-	if subnet, err := (names{}).subnetID(m.defaults, m.defaults.subnet); verb == "connect" && m.defaults.subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
-		line = append(line, "--subnet", f.SubnetID.String())
+	if w.subnet != "" {
+		line = append(line, "--subnet", w.subnet)
 	}
 	return commandLine(append(line, m.again...))
 }

@@ -1,10 +1,14 @@
 package main
 
 import (
+	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -139,6 +143,74 @@ func TestAuditWarnsOfAPausedCluster(t *testing.T) {
 		f.pause()
 		if r := f.run("audit -q"); !strings.Contains(r.log, "is PAUSED") {
 			t.Errorf("%+v", r)
+		}
+	})
+}
+
+// auditReport does what "audit" does for the default cluster and subscription. between runs after the
+// library's audit, and before the command reads the state of each endpoint.
+func (f *fixture) auditReport(between func()) *document {
+	f.t.Helper()
+	ctx := f.t.Context()
+	scope, _, err := f.s.scope(ctx, nil, []string{f.s.defaults.cluster})
+	f.check(err)
+	audit, err := f.s.client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: time.Minute})
+	f.check(err)
+	onlyClusters(audit, scope.ClusterIDs)
+	between()
+	return auditDocument((&app{}).mender(ctx, f.s), audit, f.s.auditedEndpoints(ctx, audit.Findings))
+}
+
+// The profile has a subnet but no resource group. An unregistered endpoint is in that subnet's group, but
+// uses a subnet of another group. The connect command that the audit suggests must not create a second one.
+func TestAuditSuggestsAConnectThatAdoptsTheEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "spoke", Name: "spoke", AddressPrefix: "10.9.0.0/16"})
+		spec, err := names{}.newSpec(f.s.defaults, wish{subnet: subnet}, "orders")
+		f.check(err)
+		service, err := f.s.client.Service(t.Context(), spec.NodeGroup, nil)
+		f.check(err)
+		_, err = service.CreateEndpoint(t.Context(), spec, nil)
+		f.check(err)
+		time.Sleep(time.Hour)
+		f.s.defaults.resourceGroup = ""
+
+		findings := f.auditReport(func() {}).data.(auditView).Findings
+		i := slices.IndexFunc(findings, func(v findingView) bool { return lastSegment(v.EndpointID) == "orders" })
+		if i < 0 {
+			t.Fatalf("got findings %+v, want one about orders", findings)
+		}
+		words := strings.Fields(findings[i].Command)
+		if len(words) != 5 || words[1] != "connect" || words[3] != "--subnet" {
+			t.Fatalf("got the command %q, want connect with --subnet", words)
+		}
+		spec, err = names{}.findOrNew(t.Context(), f.s, wish{subnet: words[4]}, words[2])
+		f.check(err)
+		_, err = f.s.connectInFleet(t.Context(), spec)
+		f.check(err)
+		if ids := f.inAzure("orders"); len(ids) != 1 {
+			t.Errorf("%s left the endpoints %q, want one", findings[i].Command, ids)
+		}
+	})
+}
+
+// A failed registration is left over, and its name now belongs to a working endpoint of another cluster.
+// Azure fails after the audit's second read. "audit -o name" must not print the working endpoint.
+func TestAuditDoesNotNameAWorkingEndpointWhoseStateCannotBeRead(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		_, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: f.s.defaults.subnet, State: simulator.EndpointStateFailed})
+		f.check(err)
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		working := f.connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "orders")
+		if names := f.auditReport(func() {}).names; slices.Contains(names, working) {
+			t.Fatalf("got %q without a fault", names)
+		}
+		d := f.auditReport(func() {
+			f.check(f.sim.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 10 * time.Minute}))
+		})
+		if slices.Contains(d.names, working) {
+			t.Errorf("the working endpoint %s is printed as safe to delete", working)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -40,13 +41,15 @@ The command is idempotent, so you can run it again after an interruption.
 
 To delete an endpoint of a deleted cluster, pass that cluster's ID with --cluster.
 
-If the default resource group has no endpoint with the given name, but the cluster has one in
-another group, the command fails and prints that endpoint's resource ID.
+If Azure does not have the selected endpoint, the command prints a warning for every other endpoint
+and registration with the same name. If the resource group is only a default, and the cluster has a
+matching endpoint in another group, the command fails and prints that endpoint's resource ID.
 
 You are prompted for confirmation. In scripts, pass --yes.
 
-To avoid deleting someone else's endpoint with the same name, pass --subnet. The command then fails
-if the endpoint is in a different subnet. A subnet saved in a profile is not used for this check.`,
+To avoid deleting someone else's endpoint with the same name, pass --subnet. The command never
+deletes an endpoint in a different subnet. It fails if that endpoint is in the selected resource
+group, and otherwise prints a warning. A subnet saved in a profile is not used for this check.`,
 		also: []string{"delete", "rm", "remove", "destroy"},
 		examples: []string{
 			"# Delete an endpoint of the cluster named prod, without a prompt", `disconnect orders --cluster prod --subnet "$SUBNET_ID" --yes`,
@@ -66,7 +69,7 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 			return nil
 		},
 		cluster: &n,
-		listed:  n.endpointNames,
+		listed:  n.endpointNamesWith(&w),
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			n.warnOfOverriddenFlags(s, w, args[0])
@@ -85,9 +88,21 @@ if the endpoint is in a different subnet. A subnet saved in a profile is not use
 
 // carryOutDeletion deletes, or with dryRun plans to delete, what the argument text refers to.
 func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, text string, dryRun, yes bool) (d *document, err error) {
+	var shown []string
+	unshown := func() []string {
+		return slices.DeleteFunc(slices.Clone(found.warnings), func(text string) bool { return slices.Contains(shown, text) })
+	}
+	showWarnings := func() {
+		for _, text := range unshown() {
+			s.warn(text)
+		}
+		shown = found.warnings
+	}
 	defer func() {
 		if d != nil {
-			d.warnings = found.warnings
+			d.warnings = unshown()
+		} else {
+			showWarnings()
 		}
 	}()
 	spec, shownAbsent := found.spec, false
@@ -107,6 +122,7 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		if dryRun {
 			return planDocument(plan, target)
 		}
+		showWarnings()
 		if err := a.confirm(ctx, s, plan, target); err != nil {
 			return nil, err
 		}
@@ -123,8 +139,8 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
-	if !deleted {
-		found = s.searchAgain(ctx, found, nameAlone(text))
+	if !deleted || !found.inAzure {
+		found.leftovers = s.searchAgain(ctx, found, nameAlone(text))
 	}
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
 }

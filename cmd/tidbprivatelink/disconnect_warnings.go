@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -30,53 +32,107 @@ func (n names) warnOfOverriddenFlags(s *session, w wish, text string) {
 	}
 }
 
-// reportOtherNodeGroups adds a warning to d for each registration of id, or with byName of its name,
-// at a node group of the cluster other than the selected one.
-func (s *session) reportOtherNodeGroups(ctx context.Context, d *deletion, id privatelink.PrivateEndpointID, byName bool) {
-	cluster, selected := d.spec.NodeGroup.Cluster, d.spec.NodeGroup.ID
-	described, err := s.tidb.GetCluster(ctx, cluster, nil)
-	if err != nil && !errors.Is(err, endpoint.ErrNotFound) {
-		d.warnings = append(d.warnings, fmt.Sprintf("the other node groups of cluster %s could not be listed (error code %s); if the endpoint is registered at another node group, pass its ID with --node-group", cluster, errorCode(err)))
+// leftovers describes what has the endpoint's name but is not deleted by disconnect.
+type leftovers struct {
+	warnings   []string
+	inDoubt    bool // the argument may refer to one of them
+	incomplete bool // a part of the search failed
+}
+
+func (l *leftovers) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(l.warnings, text) {
+		l.warnings = append(l.warnings, text)
 	}
-	for _, group := range described.TidbNodeSetting.TidbNodeGroups {
-		other := group.TidbNodeGroupID
-		if other == selected || selected == "" && group.IsDefaultGroup {
+}
+
+// failed records that a place could not be searched. A place that does not exist is empty.
+func (l *leftovers) failed(err error, place, remedy string) {
+	if err != nil && !absent(err) {
+		l.incomplete = true
+		l.warn("%s could not be searched (error code %s); %s", place, errorCode(err), remedy)
+	}
+}
+
+// leftovers warns about every registration and private endpoint with the name of id that deleting
+// spec leaves, and about every place that could not be searched. It extends found to all node groups
+// and clusters.
+func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatelink.PrivateEndpointID, found namesakes, byName bool) (l leftovers) {
+	const inOtherGroup = "if the endpoint is in another resource group, pass its resource ID"
+	if id.SubscriptionID == "" {
+		l.warn("Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group")
+	} else if errors.Is(found.tidbErr, endpoint.ErrNotFound) {
+		l.warn("TiDB Cloud did not find cluster %s or its node group; if its endpoint is not in subscription %s, pass the endpoint's resource ID", spec.NodeGroup.Cluster, id.SubscriptionID)
+	}
+	l.failed(found.azureErr, "subscription "+id.SubscriptionID, inOtherGroup)
+	l.failed(found.tidbErr, "the selected node group", inOtherGroup)
+	selected := endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster, ID: cmp.Or(spec.NodeGroup.ID, found.service.NodeGroup.ID)}
+	var reported []string
+	for _, c := range slices.Concat(found.registrations, s.otherRegistrations(ctx, selected, &l)) {
+		sameID := strings.EqualFold(c.EndpointID, spec.EndpointID.String())
+		if !strings.EqualFold(lastSegment(c.EndpointID), id.Name) || sameID && c.NodeGroup == selected {
 			continue
 		}
-		for pager := s.tidb.NewListPrivateEndpointConnectionsPager(cluster, other, nil); pager.More(); {
+		reported, l.inDoubt = append(reported, c.EndpointID), l.inDoubt || byName || sameID
+		if c.NodeGroup == selected {
+			l.warn("this command does not delete %s, which is the cluster's endpoint in another resource group; if you meant that endpoint, pass its resource ID", c.EndpointID)
+		} else {
+			l.warn("this command does not delete %s, which is registered at another node group or cluster; if you meant that endpoint, pass its resource ID with --node-group %s --cluster %s", c.EndpointID, c.NodeGroup.ID, c.NodeGroup.Cluster)
+		}
+	}
+	ours := found.matching(endpoint.Spec{})
+	for _, e := range found.endpoints {
+		switch {
+		case e.ID.Equal(spec.EndpointID) || containsID(reported, e.ID):
+		case containsID(ours, e.ID):
+			l.inDoubt = l.inDoubt || byName
+			l.warn("this command does not delete %s, which is in another resource group; if you meant that endpoint, pass its resource ID", e.ID)
+		default:
+			l.warn("this command does not delete %s, which may target another service; if you meant that endpoint, pass its resource ID and its cluster's ID, even if the cluster was deleted", e.ID)
+		}
+	}
+	return l
+}
+
+// otherRegistrations returns the registrations at every node group but the selected one, and records
+// failures in l. It lists the cluster's node groups one by one, because a narrow API key may not list
+// all clusters.
+func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, l *leftovers) []endpoint.Connection {
+	all, err := s.everywhere(ctx)
+	if !errors.Is(err, endpoint.ErrPermission) {
+		l.failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
+	}
+	all = slices.DeleteFunc(all, func(c endpoint.Connection) bool { return c.NodeGroup.Cluster == selected.Cluster })
+	cluster, err := s.tidb.GetCluster(ctx, selected.Cluster, nil)
+	l.failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")
+	for _, group := range cluster.TidbNodeSetting.TidbNodeGroups {
+		other := endpoint.NodeGroupID{Cluster: selected.Cluster, ID: group.TidbNodeGroupID}
+		if other == selected || selected.ID == "" && group.IsDefaultGroup {
+			continue
+		}
+		for pager := s.tidb.NewListPrivateEndpointConnectionsPager(other.Cluster, other.ID, nil); pager.More(); {
 			page, err := pager.NextPage(ctx)
 			if err != nil {
-				if !errors.Is(err, endpoint.ErrNotFound) {
-					d.warnings = append(d.warnings, fmt.Sprintf("node group %s could not be searched (error code %s); if the endpoint is registered there, pass --node-group %[1]s", other, errorCode(err)))
-				}
+				l.failed(err, "node group "+other.ID, "if the endpoint is registered there, pass --node-group "+other.ID)
 				break
 			}
 			for _, c := range page.PrivateEndpointConnections {
-				if refersTo(c.EndpointID, id, byName) {
-					d.inDoubt = true
-					d.warnings = append(d.warnings, fmt.Sprintf("%s is registered at another node group of the cluster; to delete it, pass that resource ID with --node-group %s", c.EndpointID, other))
-				}
+				all = append(all, endpoint.Connection{NodeGroup: other, EndpointID: c.EndpointID})
 			}
 		}
 	}
+	return all
 }
 
-// reportOtherClusters adds a warning to d for each registration of id, or with byName of its name, at
-// a cluster other than the selected one.
-func (s *session) reportOtherClusters(ctx context.Context, d *deletion, id privatelink.PrivateEndpointID, byName bool) {
-	all, err := s.everywhere(ctx)
-	if err != nil && !errors.Is(err, endpoint.ErrPermission) {
-		d.warnings = append(d.warnings, fmt.Sprintf("other clusters could not be searched (error code %s); if the endpoint is registered with another cluster, pass its ID with --cluster", errorCode(err)))
-	}
-	for _, c := range all {
-		if c.NodeGroup.Cluster != d.spec.NodeGroup.Cluster && refersTo(c.EndpointID, id, byName) {
-			d.inDoubt = true
-			d.warnings = append(d.warnings, fmt.Sprintf("%s is registered with another cluster; to delete it, pass that resource ID with --cluster %s --node-group %s", c.EndpointID, c.NodeGroup.Cluster, c.NodeGroup.ID))
+// searchAgain returns the leftovers of a finished deletion. The first search may have been skipped
+// after a failed read, and it preceded the wait that rules out stale reads.
+func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) leftovers {
+	id := first.spec.EndpointID
+	l := s.leftovers(ctx, first.spec, id, s.namesakes(ctx, first.spec.NodeGroup, id), byName)
+	if l.incomplete {
+		l.inDoubt = l.inDoubt || first.inDoubt
+		for _, text := range first.warnings {
+			l.warn("%s", text)
 		}
 	}
-}
-
-// refersTo reports whether a registration's endpoint ID is id or, with byName, has its name.
-func refersTo(registered string, id privatelink.PrivateEndpointID, byName bool) bool {
-	return strings.EqualFold(registered, id.String()) || byName && strings.EqualFold(lastSegment(registered), id.Name)
+	return l
 }

@@ -152,3 +152,65 @@ func TestDisconnectWarnsIfOtherResourceGroupsCannotBeListed(t *testing.T) {
 		})
 	}
 }
+
+// An endpoint was moved to another resource group, and its old registration is left. Disconnecting its
+// name in the profile's group must report the working endpoint, as it does without the old registration.
+func TestDisconnectReportsAnEndpointInAnotherGroupDespiteALeftoverRegistration(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		f.sim.AddResourceGroup("apps", "eastus2")
+		working := f.connect(names{resourceGroup: "apps"}, "orders")
+		r := f.run("disconnect orders --yes --subnet " + f.s.defaults.subnet)
+		if !strings.Contains(r.log, working) {
+			t.Errorf("%s remains, but got exit code %d and %q without a warning", working, r.code, r.out)
+		}
+	})
+}
+
+// The user passes the wrong one of two subnets, which are in different resource groups. The command must
+// warn about the cluster's endpoint with that name.
+func TestDisconnectWithASubnetOfAnotherGroupReportsTheEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		working := f.connect(names{}, "orders")
+		w := wish{subnet: f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "spoke", Name: "spoke", AddressPrefix: "10.9.0.0/16"})}
+		f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""
+		found, err := names{}.findDeletionTwice(t.Context(), f.s, w, "orders")
+		f.check(err)
+		d, err := (&app{}).carryOutDeletion(t.Context(), f.s, found, "orders", false, true)
+		f.check(err)
+		if !strings.Contains(strings.Join(d.warnings, "\n"), working) {
+			t.Errorf("%s remains, but got %+v and the warnings %q", working, d.data, d.warnings)
+		}
+	})
+}
+
+func TestDisconnectPrintsEachWarningOnceAndInTime(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"confirmed", "declined", "failed"} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{}, "orders")
+				f.deleteInAzure(f.onlyID("orders"))
+				f.sim.AddResourceGroup("apps", "eastus2")
+				working := f.connect(names{resourceGroup: "apps"}, "orders")
+				found, err := names{}.findDeletion(t.Context(), f.s, wish{}, "orders")
+				f.check(err)
+				if way == "failed" {
+					f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1}))
+				}
+				m, _, log := machineFor(nil, map[string]string{"confirmed": "y\n", "declined": "n\n"}[way])
+				a := &app{machine: m}
+				f.s.warn = a.warn
+				d, err := a.carryOutDeletion(t.Context(), f.s, found, "orders", false, way == "failed")
+				if (err == nil) != (way == "confirmed") || d != nil && len(d.warnings) > 0 {
+					t.Errorf("got %+v, %v", d, err)
+				}
+				before, after, _ := strings.Cut(log.String(), "Delete it?")
+				if strings.Count(before, working) != 1 || strings.Contains(after, working) {
+					t.Errorf("want one warning about %s before any prompt:\n%s", working, log)
+				}
+			})
+		})
+	}
+}

@@ -87,7 +87,8 @@ func (n names) existing(ctx context.Context, s *session, text string) (*endpoint
 	}
 	ep, err := service.Endpoint(ctx, spec.EndpointID.String(), nil)
 	if errors.Is(err, endpoint.ErrNotFound) {
-		if others, _, _ := s.endpointsNamed(ctx, spec, spec.EndpointID); len(others) > 0 && !strings.EqualFold(others[0], spec.EndpointID.String()) {
+		found := s.namesakes(ctx, spec.NodeGroup, spec.EndpointID)
+		if others := found.matching(spec); found.tidbErr == nil && len(others) > 0 && !containsID(others, spec.EndpointID) {
 			err = notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
 		}
 	}
@@ -160,6 +161,11 @@ func notInScope(scope, name, source string, others []string) *endpoint.Error {
 	}
 }
 
+// ambiguous returns the error for a name that several endpoints have.
+func ambiguous(name string, ids []string) error {
+	return misused("more than one endpoint is named %q; specify one of these resource IDs: %s", failure.Pasted(name), strings.Join(ids, ", "))
+}
+
 // unnamedError means that an endpoint's subscription or resource group was not specified. The
 // endpoint may still be found in TiDB Cloud's list.
 type unnamedError struct {
@@ -169,10 +175,11 @@ type unnamedError struct {
 
 func (e *unnamedError) Unwrap() error { return e.error }
 
-// shortest returns the endpoint's name if a command would resolve it to id, and id otherwise.
-func (n names) shortest(d defaults, listed []endpoint.Connection, id string) string {
+// shortest returns the endpoint's name if a command with the flags n and w would resolve it to id, and
+// id otherwise.
+func (n names) shortest(d defaults, w wish, listed []endpoint.Connection, id string) string {
 	name := lastSegment(id)
-	located, err := n.locate(d, wish{}, name)
+	located, err := n.locate(d, w, name)
 	if err == nil && strings.EqualFold(located.String(), id) {
 		return name
 	}

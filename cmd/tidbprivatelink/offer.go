@@ -57,25 +57,32 @@ func (a *app) offerFlag(find func(ctx context.Context, s *session) []string) cob
 }
 
 // endpointNames returns the endpoints that TiDB Cloud lists, in a form that commands accept.
-func (n *names) endpointNames(ctx context.Context, s *session) (all []string) {
-	if err := s.identify(ctx, n); err != nil {
-		return nil
+func (n *names) endpointNames(ctx context.Context, s *session) []string {
+	return n.endpointNamesWith(&wish{})(ctx, s)
+}
+
+// endpointNamesWith is endpointNames for a command whose --subnet can select the resource group.
+func (n *names) endpointNamesWith(w *wish) func(context.Context, *session) []string {
+	return func(ctx context.Context, s *session) (all []string) {
+		if err := s.identify(ctx, n); err != nil {
+			return nil
+		}
+		group, err := n.group(s.defaults)
+		if err != nil {
+			return nil
+		}
+		service, err := s.client.Service(ctx, group, nil)
+		if err != nil {
+			return nil
+		}
+		listed, _ := connections(ctx, service) // a partial list is still useful
+		ctx, cancel := context.WithTimeout(ctx, offerStateTime)
+		defer cancel()
+		for _, e := range s.survey(ctx, listed, service.Snapshot()) {
+			all = append(all, n.shortest(s.defaults, *w, listed, e.endpoint.Connection.EndpointID)+"\t"+e.state())
+		}
+		return all
 	}
-	group, err := n.group(s.defaults)
-	if err != nil {
-		return nil
-	}
-	service, err := s.client.Service(ctx, group, nil)
-	if err != nil {
-		return nil
-	}
-	listed, _ := connections(ctx, service) // a partial list is still useful
-	ctx, cancel := context.WithTimeout(ctx, offerStateTime)
-	defer cancel()
-	for _, e := range s.survey(ctx, listed, service.Snapshot()) {
-		all = append(all, n.shortest(s.defaults, listed, e.endpoint.Connection.EndpointID)+"\t"+e.state())
-	}
-	return all
 }
 
 // offerClusters completes cluster names, and IDs once a digit has been typed. A name that several
