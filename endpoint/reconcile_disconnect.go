@@ -27,8 +27,8 @@ import (
 // in the error, or else in the Message of the final result.
 //
 // The state knows only what the stored results show. If the result of the call that creates an
-// endpoint is lost and the endpoint ID changes before a stored result shows the endpoint, that
-// endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an
+// endpoint is lost and the endpoint ID changes before a stored result shows an endpoint that its spec
+// describes, that endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an
 // endpoint gets no response or a server error, any endpoint that matches that spec counts as the one
 // that was created, until Reconcile has read the endpoint or confirmed its absence. If no registration was
 // recorded for a former ID, a registration that has this ID and no private endpoint is deleted. Unless
@@ -78,7 +78,7 @@ type removalState struct {
 	Owned []ownedEndpoint `json:",omitempty"`
 	// Removing is the fingerprint of the spec that the state's run deletes; "" if the run connects.
 	Removing string `json:",omitempty"`
-	// Begun is the spec's endpoint, if it is not in Owned and its deletion has begun.
+	// Begun is the spec's endpoint, if it is not in Owned and the removal has found it or begun to delete it.
 	Begun *ownedEndpoint `json:",omitempty"`
 	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
 	Removed []string `json:",omitempty"`
@@ -156,7 +156,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 		state.Removing = owned.target(spec).fingerprint()
 		state.Spec = state.Removing
 	}
-	if owned == nil && state.Begun == nil && run.endpoint != nil && run.Deleted != (tried{}) {
+	if owned == nil && state.Begun == nil && run.endpoint != nil && (run.Deleted != tried{} || run.situation().verdict(target).described()) {
 		begun := run.record()
 		begun.Cleanup = begun.Interface == "" // Azure has shown no endpoint, so any later one is somebody else's
 		state.Begun = &begun

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -242,4 +243,38 @@ func TestFinalizerReportsItsEndpointWithAnotherAddress(t *testing.T) {
 		}
 		w.wantNothingSilentlyLeft(w.finalized(renamed, state))
 	})
+}
+
+// The result of the call that creates an endpoint is lost. The finalizer reads the endpoint, and its
+// stored result shows it, but Azure rejects the deletion. The spec then gets another name. The finalizer
+// still deletes the first endpoint, or reports that it remains.
+func TestFinalizerRemembersAnEndpointThatItCouldNotDelete(t *testing.T) {
+	t.Parallel()
+	for name, refusal := range map[string]struct {
+		status int
+		code   string
+		want   error
+	}{
+		"locked":       {http.StatusConflict, "ScopeLocked", endpoint.ErrLocked},
+		"throttled":    {http.StatusTooManyRequests, "TooManyRequests", nil},
+		"server error": {http.StatusServiceUnavailable, "", nil},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			state := w.loseCreation(w.Spec, "")
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: refusal.status, Code: refusal.code}))
+			refused, err := w.process().ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+			if !errors.Is(err, refusal.want) {
+				t.Fatalf("the error is %v, want %v", err, refusal.want)
+			}
+			if !endpoint.Judge(w.Spec, refused.Service, refused.Endpoint).Described {
+				t.Fatal("the result does not show the endpoint")
+			}
+			time.Sleep(time.Hour)
+			result, err := w.finalized(withAnotherName(w.Spec), refused.State)
+			check(t, err)
+			w.wantNothingSilentlyLeft(result, err)
+		})
+	}
 }
