@@ -83,6 +83,14 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if deleting {
 		step = r.disconnect
 	}
+	if deleting && !meta.IsStatusConditionFalse(object.Status.Conditions, conditionReady) {
+		// Store this first, because the result of the call that deletes the endpoint can be lost.
+		setCondition(object, conditionReady, metav1.ConditionFalse, "Deleting", "the object is being deleted")
+		if err := r.saveStatus(ctx, before, object); err != nil {
+			return ctrl.Result{}, err
+		}
+		before = object.DeepCopy()
+	}
 	after := step(ctx, object)
 	if deleting && after == 0 {
 		controllerutil.RemoveFinalizer(object, finalizer)
@@ -141,8 +149,6 @@ func (r *reconciler) connect(ctx context.Context, object *PrivateEndpoint) time.
 
 // disconnect takes one step toward deleting the endpoint. It returns 0 when nothing is left to delete.
 func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) time.Duration {
-	// A deletion can take effect even if its response is lost, so no result shows that the endpoint still works.
-	setCondition(object, conditionReady, metav1.ConditionFalse, "Deleting", "the object is being deleted")
 	spec, specErr := specOf(object)
 	// The state records what was created, so the spec may have changed or become invalid since.
 	result, err := r.endpoints.ReconcileDisconnect(ctx, spec, &endpoint.ReconcileOptions{State: object.Status.State})
@@ -150,8 +156,8 @@ func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) ti
 	var failure *endpoint.Error
 	switch {
 	case errors.Is(err, endpoint.ErrInvalidArgument) && errors.As(err, &failure) && failure.Origin == "":
-		// The call rejects the spec, without asking a cloud, only if the state records no endpoint.
-		result.Message = fmt.Sprintf("no private endpoint is recorded, and %s was not checked, because the spec is invalid: %v", endpointName(object), cmp.Or(specErr, err))
+		// The call rejects the spec, without asking a cloud, only if no recorded endpoint is left to delete.
+		result.Message = fmt.Sprintf("private endpoint %s was not checked, because the spec is invalid: %v", endpointName(object), cmp.Or(specErr, err))
 	case errors.Is(err, endpoint.ErrMismatch): // the endpoint cannot be confirmed as this object's
 		result.Message = err.Error()
 	case err != nil:
@@ -192,6 +198,7 @@ func (r *reconciler) saveStatus(ctx context.Context, before, object *PrivateEndp
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
+	before.Status.ObjectUID = "" // always send the UID, because the patch may reach a new object with the same name
 	return r.kube.Status().Patch(ctx, object, client.MergeFrom(before))
 }
 
