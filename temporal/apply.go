@@ -1,6 +1,7 @@
 package temporal
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -27,12 +28,25 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 			unknown = append(unknown, s.id)
 		}
 	}
+	ids := flat.Look
 	if flat.LookAll {
-		fleet.LookNow()
-	} else if len(flat.Look) > 0 {
-		fleet.LookNow(flat.Look...)
+		ids = slices.Concat(ids, safeToRetry(fleet))
+	}
+	if len(ids) > 0 {
+		fleet.LookNow(ids...)
 	}
 	return refused, unknown
+}
+
+// safeToRetry returns all members except those whose removal has found somebody else's endpoint. Operators
+// check a whole fleet after a restart, and that must not delete whatever has the name by then.
+func safeToRetry(fleet *endpoint.Fleet) (ids []EndpointID) {
+	for _, m := range fleet.Members() {
+		if !m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
+			ids = append(ids, m.Spec.EndpointID)
+		}
+	}
+	return ids
 }
 
 // player makes the calls of sequences on a fleet, in batches because each call visits all members.
