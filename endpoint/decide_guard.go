@@ -34,11 +34,13 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	}
 	e, group := s.endpoint, s.service.NodeGroup.String()
 	// Without access to the network interface, only the registration shows a dynamic address. If TiDB
-	// Cloud is done with it and the connection is still Pending, it may belong to a predecessor.
-	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending
+	// Cloud is done with it and the connection is still Pending, it may belong to a predecessor. So may
+	// the registration of a dead connection, if TiDB Cloud reports a problem with it.
+	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending || dead(e.ConnectionStatus) && e.suspect()
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.Begun.unregister || e.alive()))
-	if v.described() && !unverified && !reregistered && s.elsewhere.ID == "" {
+	hidden := s.ServiceGone && e.alive() // the API key may have lost access to a cluster that still exists
+	if v.described() && !unverified && !reregistered && !hidden && s.elsewhere.ID == "" {
 		return nil
 	}
 	found, _ := describe(v.differences())

@@ -46,6 +46,10 @@ func (e *Endpoint) beginCall() identity {
 
 // identified returns the last read, or an error if that read may show a successor or a deleted endpoint.
 func (e *Endpoint) identified() (EndpointSnapshot, error) {
+	var service ServiceSnapshot
+	if e.service != nil { // a mock may return the zero value
+		service = e.service.Snapshot()
+	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	known, read := e.known, e.snapshot
@@ -55,6 +59,8 @@ func (e *Endpoint) identified() (EndpointSnapshot, error) {
 		return read, known.inOtherSubnet(read)
 	case read.Connection.Status != StatusActive:
 		return read, nil
+	case service.identified() && read.ServiceID != "" && !targets(read.ServiceID, read.ConnectionStatus, service, true):
+		return read, nameReused(read, "connects to "+read.ServiceID+", not "+service.ResourceID)
 	case known.unconfirmed:
 		fault.Found = "the endpoint or its registration was just deleted, so the last read may be stale"
 	case known.registration != read.Connection.ID:

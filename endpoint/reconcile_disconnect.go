@@ -144,7 +144,8 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	}
 	if state.Removing != target.fingerprint() {
 		earlier := state
-		if state = state.restart(target); earlier.Removing != "" && earlier.about(target) {
+		deleting := earlier.Removing != "" || earlier.Memory.Replacing
+		if state = state.restart(target); deleting && earlier.about(target) {
 			state.History, state.Result.Endpoint = earlier.History, earlier.Result.Endpoint // for errors, which say what remains
 		}
 		state.Removing, state.Memory.Shown = target.fingerprint(), owned != nil && owned.Interface != ""
@@ -181,6 +182,8 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	case owned == nil && state.Moved == spec.key() && err != nil && ctx.Err() == nil && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication):
 		state.warn("a registration may remain in " + spec.NodeGroup.String() + ": " + problem(err))
 		state.Removed = append(slices.Clip(state.Removed), spec.key())
+	case errors.Is(err, ErrInvalidArgument):
+		return state, true, state.withWarning(err) // the caller may give up, as after a mismatch
 	case !errors.Is(err, ErrMismatch):
 		return state, true, err
 	case owned != nil && run.foundAnother():

@@ -99,7 +99,10 @@ func (r *run) look(ctx context.Context) error {
 			state = r.service.Snapshot().usable(opConnect, ActionCreateEndpoint)
 		}
 	}
-	return r.classify(problems, state)
+	if err := r.classify(problems, state); err != nil || r.goal.preflight {
+		return err
+	}
+	return r.notFound // only Connect confirms what is missing; for other goals, the read has failed
 }
 
 // lookAtService finds the service, or reads it again. If it is not found, the run continues

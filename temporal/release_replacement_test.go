@@ -155,9 +155,9 @@ func TestReleaseAfterAThrottledAndLostRecreation(t *testing.T) {
 	}
 }
 
-// A long step takes a spec that allows a replacement, begins that replacement, and is lost. A later Set
-// withdraws the permission. Release stays rejected, or the status reports the half-deleted endpoint.
-func TestReleaseAfterALostReplacementAndASetIsRejectedOrReported(t *testing.T) {
+// A long step takes a spec that allows a replacement, and confirms that the endpoint is broken. It must
+// leave the deletion to the next step, because nothing would record the deletion if this step were lost.
+func TestLongStepDoesNotBothConfirmAndReplace(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		d := drive(t)
@@ -178,19 +178,14 @@ func TestReleaseAfterALostReplacementAndASetIsRejectedOrReported(t *testing.T) {
 		})
 		d.begin()
 		resolve := func(context.Context, string) (*endpoint.Client, error) { return d.worker, nil }
-		_, err := run(t, resolve, stepInput{Config: Config{MaxStep: 5 * time.Minute}, Fleet: d.Fleet, Changes: d.taken})
+		out, err := run(t, resolve, stepInput{Config: Config{MaxStep: 5 * time.Minute}, Fleet: d.Fleet, Changes: d.taken})
 		d.must(err)
-		if d.lose(); d.deletions() == 0 {
-			t.Fatal("the lost step did not begin the replacement")
+		if d.end(out, false); d.deletions() > 0 {
+			t.Fatal("the step that confirmed the failure also began the replacement")
 		}
-		if d.release() == nil {
-			t.Fatal("Release was accepted directly after the lost step")
-		}
-		if d.setSpec(d.clouds.Spec); d.release() != nil {
-			return
-		}
-		if d.settle(); d.status(time.Time{}).Failed == 0 {
-			t.Errorf("a half-deleted endpoint was released, and the status is %q", d.status(time.Time{}))
+		d.newWorker(d.clouds.Simulator.Do)
+		if d.stepOnce(); d.deletions() == 0 {
+			t.Error("the next step did not begin the replacement")
 		}
 	})
 }

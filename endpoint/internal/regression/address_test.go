@@ -106,3 +106,27 @@ func TestStaleLeftoverDoesNotProveTheAddressOfAnApprovedEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// A registration is left over, and another team's rejected endpoint has its name, with another IP address in
+// the same subnet. The credential may not read network interfaces. The leftover's address proves nothing
+// about that endpoint, so Disconnect must spare it.
+func TestLeftoverDoesNotProveTheAddressOfARejectedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ours, filler := w.Spec, w.Spec
+		ours.PrivateIPAddress, filler.EndpointID.Name = w.connect(w.Spec).PrivateIPAddress, "filler"
+		w.deleteInAzure(ours.EndpointID)
+		time.Sleep(time.Hour)
+		w.createInAzure(filler, w.ServiceID)
+		if w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress == ours.PrivateIPAddress {
+			t.Fatal("the other team's endpoint has the same address")
+		}
+		check(t, w.Simulator.RejectConnection(ours.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		err := w.withoutInterfaces().Disconnect(t.Context(), ours, nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) < 2 {
+			t.Errorf("Disconnect returns %v, and has deleted a private endpoint with another address", err)
+		}
+	})
+}

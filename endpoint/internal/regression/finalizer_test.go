@@ -244,3 +244,23 @@ func TestFinalizerWithoutAClusterReportsAnUnrecordedEndpoint(t *testing.T) {
 		w.wantNothingSilentlyLeft(result, err)
 	})
 }
+
+// A replacement has deleted the private endpoint when the object is deleted and TiDB Cloud has an outage.
+// The finalizer's error names the registration that remains, as the error of Reconcile does.
+func TestFinalizerErrorNamesTheRegistrationOfAHalfFinishedReplacement(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		registration := w.Simulator.Snapshot().Connections[0].ID
+		_, state := w.callUntil((*endpoint.Client).Reconcile, spec, "", endpoint.ActionDeleteEndpoint)
+		time.Sleep(time.Minute)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) != 0 || w.registrations() != 1 {
+			t.Fatalf("the replacement did not stop halfway: %s remain", w.remains())
+		}
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		if _, err := w.finalized(spec, state); err == nil || !strings.Contains(err.Error(), "registration "+registration) {
+			t.Errorf("%s remain, but the error is: %v", w.remains(), err)
+		}
+	})
+}

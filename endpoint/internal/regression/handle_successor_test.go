@@ -175,3 +175,33 @@ func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
 		}
 	})
 }
+
+// Disconnect deletes only the private endpoint, and its name and IP address are then used for another
+// cluster. Once the Endpoint has read that, it must not give the connection string of the deleted endpoint.
+func TestNoConnectionStringForAnEndpointOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Refresh", "WaitUntilActive"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+			check(t, err)
+			w.refuseUnregistrations()
+			if w.Client.Disconnect(t.Context(), w.Spec, nil) == nil {
+				t.Fatal("the registration was deleted")
+			}
+			w.Simulator.ClearFaults()
+			time.Sleep(time.Hour)
+			other, _ := w.another(simulator.Cluster{})
+			w.connect(other)
+			if name == "Refresh" {
+				check(t, ep.Refresh(t.Context(), nil))
+			} else if err := ep.WaitUntilActive(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+				t.Fatalf("got %v, want a mismatch", err)
+			}
+			_, err = ep.ConnectionString(endpoint.FormatGoDriver, nil)
+			if wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady); err == nil {
+				t.Error("the deleted endpoint has a connection string, and its host name leads to another cluster")
+			}
+		})
+	}
+}

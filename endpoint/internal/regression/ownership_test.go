@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -257,6 +258,89 @@ func TestLeftoverRegistrationDoesNotClaimAnAlias(t *testing.T) {
 		client := w.clientSeeing(first.Name, alias.Name)
 		if err := client.Disconnect(t.Context(), w.Spec, nil); !w.works(working) {
 			t.Errorf("Disconnect for one cluster deleted the working endpoint of another, and returns %v", err)
+		}
+	})
+}
+
+// The API key loses sight of a cluster after the client has read its endpoint service. The endpoint still
+// works, so it must not be deleted, and the removal must not succeed while the registration remains.
+func TestRemovalKeepsAWorkingEndpointOfAClusterThatBecomesInvisible(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Delete", "Disconnect"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+			check(t, err)
+			seen := ep.Snapshot()
+			time.Sleep(time.Hour)
+			if name == "Delete" {
+				w.hideCluster()
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+			} else {
+				hidden := false
+				err = w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+					if !hidden && readsEndpoint(r, w.Spec) {
+						hidden = true
+						w.hideCluster()
+					}
+					return w.Simulator.Do(r)
+				}).Disconnect(t.Context(), w.Spec, nil)
+			}
+			wantNilOr(t, err, endpoint.ErrMismatch, endpoint.ErrNotFound)
+			if time.Sleep(time.Hour); err == nil || !w.works(seen) {
+				t.Errorf("the call returns %v, and this remains: %s", err, w.remains())
+			}
+		})
+	}
+}
+
+// inAnotherOrganization returns a client whose API key cannot see the testbed's cluster.
+func (w testbed) inAnotherOrganization() *endpoint.Client {
+	other := newTestbed(w.t, simulator.Options{Seed: 2})
+	return w.client(other.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		if strings.HasSuffix(r.URL.Host, "tidbapi.com") {
+			return other.Simulator.Do(r)
+		}
+		return w.Simulator.Do(r)
+	})
+}
+
+// refuseOneDeletion lets Azure fail the next deletion without carrying it out.
+func (w testbed) refuseOneDeletion() {
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+}
+
+// Azure fails the first deletion of a removal, which then continues with the API key of another
+// organization. That key cannot see the cluster, so the working endpoint is kept and the removal fails.
+func TestResumedRemovalKeepsAWorkingEndpointOfAHiddenCluster(t *testing.T) {
+	t.Parallel()
+	bubble(t, "ReconcileDisconnect", func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		state := w.reconciled(w.Spec, "")
+		seen := w.connect(w.Spec)
+		w.refuseOneDeletion()
+		result, err := w.process().ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+		check(t, err)
+		client := w.inAnotherOrganization()
+		for i := 0; i < 100 && err == nil && result.Action != endpoint.ActionNone; i++ {
+			time.Sleep(result.After)
+			result, err = client.ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: result.State})
+		}
+		if !w.works(seen) || err == nil {
+			t.Errorf("the finalizer leaves %s, and returns %v, %q", w.remains(), err, result.Message)
+		}
+	})
+	bubble(t, "Fleet", func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		seen := w.connect(w.Spec)
+		w.refuseOneDeletion()
+		fleet.Remove(w.Spec.ID())
+		time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
+		finishSaved(t, w.inAnotherOrganization(), fleet)
+		if !w.works(seen) || fleet.Len() == 0 {
+			t.Errorf("the removal leaves %s, and the fleet has %d members", w.remains(), fleet.Len())
 		}
 	})
 }
