@@ -18,7 +18,7 @@ func (r *run) tagsForExisting(ctx context.Context) map[string]string {
 }
 
 // keepOwnerTags notes the ownership tags of an endpoint that is about to be replaced, so that its
-// successor has the same owner, or none.
+// successor has the same owner, or none. It also reports them to the CLI, in case the replacement fails.
 func (r *run) keepOwnerTags(ctx context.Context) {
 	e := r.endpoint
 	e.mu.Lock()
@@ -26,6 +26,7 @@ func (r *run) keepOwnerTags(ctx context.Context) {
 	if _, ok := ownertag.FromContext(ctx); !ok || !r.goal.keeps || e.snapshot.ProvisioningState == "" {
 		return
 	}
+	ownertag.NoteReplaced(ctx, e.id.String(), e.tags)
 	r.successorTags = map[string]string{}
 	maps.Copy(r.successorTags, r.tagsForExisting(ctx))
 	for name, value := range e.tags {

@@ -133,6 +133,9 @@ func (m mender) command(f endpoint.Finding, disposable bool) string {
 	if subnet, err := (names{}).subnetID(m.defaults, m.defaults.subnet); verb == "connect" && m.defaults.subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
 		w.subnet = f.SubnetID.String()
 	}
+	if verb == "disconnect" && f.SubnetID.Name != "" { // the name may be reused before the command is run
+		w.subnet = f.SubnetID.String()
+	}
 	line := []string{verb, names{}.shortest(m.defaults, w, nil, f.EndpointID)}
 	if f.NodeGroup.Cluster != "" && f.NodeGroup != m.implied {
 		line = append(line, "--cluster", f.NodeGroup.Cluster, "--node-group", f.NodeGroup.ID)

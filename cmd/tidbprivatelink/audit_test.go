@@ -57,10 +57,11 @@ func TestAuditMends(t *testing.T) {
 		}
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		last := strings.TrimSpace(lines[len(lines)-1])
-		if last != "tidbprivatelink disconnect forgotten '--simulator="+file+"'" {
+		subnet := strings.TrimSuffix(strings.TrimPrefix(last, "tidbprivatelink disconnect forgotten --subnet "), " '--simulator="+file+"'")
+		if !strings.HasPrefix(subnet, "/subscriptions/") {
 			t.Fatalf("the last line is %q", last)
 		}
-		if r := call(t.Context(), nil, "", "disconnect", "forgotten", "--simulator="+file, "-y"); r.code != exitDone {
+		if r := call(t.Context(), nil, "", "disconnect", "forgotten", "--subnet", subnet, "--simulator="+file, "-y"); r.code != exitDone {
 			t.Errorf("%+v", r)
 		}
 		if r := call(t.Context(), nil, "", audit...); r.code != exitDone {

@@ -17,13 +17,13 @@ func setsOwner(spec endpoint.Spec) bool {
 }
 
 // withOwner adds the ownership tags of an existing endpoint to a spec that may replace it, so that the
-// replacement stays in its fleet. It returns that fleet, or "". Ownership tags in the spec take precedence.
-func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (_ endpoint.Spec, fleet string, err error) {
+// replacement stays in its fleet. Ownership tags in the spec take precedence.
+func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (endpoint.Spec, error) {
 	if spec.MaxReplacements <= 0 || setsOwner(spec) {
-		return spec, "", nil
+		return spec, nil
 	}
 	m := prune.Fleet{Client: s.client, Azure: s.azure, TiDB: s.tidb}.Members(ctx, []endpoint.Spec{spec})[0]
-	return m.Spec, m.OtherFleet, m.Err
+	return m.Spec, m.Err
 }
 
 // connectInFleet connects an endpoint without taking it out of the fleet that owns it.
@@ -31,15 +31,16 @@ func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endp
 	if !setsOwner(spec) {
 		ctx = ownertag.NewContext(ctx, "")
 	}
-	spec, fleet, err := s.withOwner(ctx, spec)
+	spec, err := s.withOwner(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
+	ctx, replaced := ownertag.WithReplaced(ctx)
 	ep, err := s.client.Connect(ctx, spec, nil)
-	if err != nil && fleet != "" && (ctx.Err() != nil || s.progress.deleted) {
+	if owner := replaced.Owner(spec.ID().String()); err != nil && owner.Fleet != "" {
 		// The tags disappear with the private endpoint, so another run cannot read them.
 		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add --tag %s --tag %s",
-			fleet, spec.EndpointID.Name, quoted(ownertag.Fleet+"="+fleet), quoted(ownertag.Cluster+"="+ownertag.Value(spec.Tags, ownertag.Cluster))))
+			owner.Fleet, spec.EndpointID.Name, quoted(ownertag.Fleet+"="+owner.Fleet), quoted(ownertag.Cluster+"="+owner.Cluster)))
 	}
 	return ep, err
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -123,7 +124,7 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 			return planDocument(plan, target)
 		}
 		showWarnings()
-		if err := a.confirm(ctx, s, plan, target); err != nil {
+		if err := a.confirmInstance(ctx, s, plan, target); err != nil {
 			return nil, err
 		}
 		spec, shownAbsent = pinned(spec, plan.Endpoint)
@@ -145,9 +146,24 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
 }
 
-// pinned narrows spec to the endpoint that a prompt showed, because the name can be reused afterward.
-// Azure gives each network interface a unique name. If the prompt showed no endpoint in Azure, pinned
-// reports that and returns a spec that describes none.
+// confirmInstance prompts for a deletion, and returns an error if the private endpoint is re-created
+// before the user answers.
+func (a *app) confirmInstance(ctx context.Context, s *session, plan endpoint.Plan, target targetView) (err error) {
+	var shown prune.Instance
+	if plan.Endpoint.ProvisioningState != "" {
+		if shown, err = prune.ReadInstance(ctx, s.azure, plan.Endpoint.ID); err != nil && !errors.Is(err, endpoint.ErrNotFound) {
+			return err
+		}
+	}
+	if err := a.confirm(ctx, s, plan, target); err != nil {
+		return err
+	}
+	return shown.CheckNotRecreated(ctx, s.azure)
+}
+
+// pinned narrows spec to the subnet and network interface that a prompt showed, because the name can be
+// reused while the deletion is in progress. If the prompt showed no endpoint in Azure, pinned reports
+// that and returns a spec that describes none.
 func pinned(spec endpoint.Spec, shown endpoint.EndpointSnapshot) (_ endpoint.Spec, absent bool) {
 	if shown.ProvisioningState != "" {
 		spec.SubnetID, spec.CustomNetworkInterfaceName = cmp.Or(spec.SubnetID, shown.SubnetID), lastSegment(shown.NetworkInterfaceID)

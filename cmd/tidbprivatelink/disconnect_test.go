@@ -450,3 +450,29 @@ func TestDisconnectInTheWrongResourceGroupRulesOutStaleReads(t *testing.T) {
 		}
 	})
 }
+
+// While the prompt is open, the endpoint is deleted. Minutes later it is connected again with the same
+// custom network interface name. The answer applies only to the endpoint that the prompt showed.
+func TestDisconnectKeepsARecreatedEndpointWithACustomInterfaceName(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		spec, err := names{}.newSpec(f.s.defaults, wish{nic: "orders-nic"}, "orders")
+		f.check(err)
+		_, err = f.s.client.Connect(t.Context(), spec, nil)
+		f.check(err)
+		found, err := names{}.findDeletion(t.Context(), f.s, wish{}, "orders")
+		f.check(err)
+		var meanwhile error
+		m, _, _ := machineFor(nil, "")
+		m.in = &slowAnswer{strings.NewReader("y\n"), func() {
+			meanwhile = f.s.client.Disconnect(t.Context(), spec, nil)
+			time.Sleep(5 * time.Minute)
+			_, err := f.s.client.Connect(t.Context(), spec, nil)
+			meanwhile = errors.Join(meanwhile, err)
+		}}
+		_, err = (&app{machine: m}).carryOutDeletion(t.Context(), f.s, found, "orders", false, false)
+		f.check(meanwhile)
+		if f.refusal(err); len(f.inAzure("orders")) == 0 {
+			t.Error("the command deleted an endpoint that the prompt did not show")
+		}
+	})
+}

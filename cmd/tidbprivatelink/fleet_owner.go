@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -26,18 +27,19 @@ func (r *fleetRun) warnOfOtherFleets() {
 
 // warnOfLostOwners warns of other fleets' endpoints whose replacement may have stopped halfway. The tags
 // disappear with the private endpoint, so another run cannot read them. errs are the members' results.
-func (r *fleetRun) warnOfLostOwners(ctx context.Context, errs []error) {
-	byTags := map[[2]string][]string{}
+func (r *fleetRun) warnOfLostOwners(replaced *ownertag.Replaced, errs []error) {
+	byOwner := map[ownertag.Owner][]string{}
 	for i, m := range r.members {
-		deleted := r.session.progress.fleet.deleted[strings.ToLower(m.Spec.EndpointID.String())]
-		if errs[i] != nil && m.OtherFleet != "" && m.Spec.MaxReplacements > 0 && (deleted || ctx.Err() != nil) {
-			tags := [2]string{m.OtherFleet, ownertag.Value(m.Spec.Tags, ownertag.Cluster)}
-			byTags[tags] = append(byTags[tags], m.Spec.EndpointID.Name)
+		if owner := replaced.Owner(m.Spec.ID().String()); errs[i] != nil && owner.Fleet != "" && !strings.EqualFold(owner.Fleet, r.file.Name) {
+			byOwner[owner] = append(byOwner[owner], m.Spec.EndpointID.Name)
 		}
 	}
-	for _, tags := range slices.SortedFunc(maps.Keys(byTags), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
-		r.warn(byTags[tags], fmt.Sprintf("owned by fleet %q, but the ownership tags may have been deleted with the old endpoint", tags[0]),
-			"apply that fleet's file before you run this command again, or "+setOwnerTags(tags[0], tags[1])+" afterward")
+	order := func(a, b ownertag.Owner) int {
+		return cmp.Or(cmp.Compare(a.Fleet, b.Fleet), cmp.Compare(a.Cluster, b.Cluster))
+	}
+	for _, owner := range slices.SortedFunc(maps.Keys(byOwner), order) {
+		r.warn(byOwner[owner], fmt.Sprintf("owned by fleet %q, but the ownership tags may have been deleted with the old endpoint", owner.Fleet),
+			"apply that fleet's file before you run this command again, or "+setOwnerTags(owner.Fleet, owner.Cluster)+" afterward")
 	}
 }
 

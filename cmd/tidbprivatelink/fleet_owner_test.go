@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -95,7 +97,7 @@ func TestFailedFleetReplacementWarnsOfLostOwnershipTags(t *testing.T) {
 		f.applyFleet("name: billing\nendpoints: [{endpoint: theirs}]")
 		f.check(f.sim.RejectConnection(f.onlyID("theirs").String(), "by mistake"))
 		time.Sleep(time.Hour)
-		f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodPut, Path: "privateEndpoints/theirs", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		f.failCreation("theirs")
 		const file = "endpoints: [{endpoint: theirs, maxReplacements: 1}]"
 		parsed, err := parseFleet(strings.NewReader(file))
 		f.check(err)
@@ -271,4 +273,90 @@ func TestPruningReportsARegistrationAtANodeGroupThatTheTagOmits(t *testing.T) {
 			t.Errorf("the registration remains, but pruning reported deleted=%t without a warning", d.data.(fleetView).Deletions[0].Deleted)
 		}
 	})
+}
+
+// While a pruning run waits at its prompt, a colleague deletes an endpoint whose network interface has a
+// custom name, and later creates it again with the fleet's file. The run must keep the new endpoint.
+func TestPruningKeepsARecreatedEndpointWithACustomInterfaceName(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("a", "b\n  nic: b-nic")
+		f.applyFleet(file)
+		r := f.planFleet(shop("a"))
+		_, err := f.disconnect(names{}, "b")
+		f.check(err)
+		time.Sleep(5 * time.Minute)
+		f.applyFleet(file)
+		_, err = r.apply(t.Context())
+		if f.refusal(err); len(f.inAzure("b")) == 0 {
+			t.Error("the run deleted an endpoint that its plan did not show")
+		}
+	})
+}
+
+// A broken endpoint is handed over to a fleet, and connect replaces it while Azure still returns the old
+// tags. The replacement fails after the deletion. Unless connect warns about the lost tags, the next
+// attempt creates an endpoint that the fleet never prunes.
+func TestFailedConnectWarnsOfOwnershipTagsThatWereJustSet(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.check(f.sim.RejectConnection(f.connect(names{}, "orders"), "by mistake"))
+		time.Sleep(time.Hour)
+		f.handOverWithLag("orders", "shop")
+		f.failCreation("orders")
+		var warnings []string
+		f.s.warn = func(text string) { warnings = append(warnings, text) }
+		spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, "orders")
+		f.check(err)
+		if _, err = f.s.connectInFleet(t.Context(), spec); !errors.Is(err, endpoint.ErrTemporary) || len(f.inAzure("orders")) > 0 {
+			t.Fatalf("got %v, want a temporary failure after the old endpoint was deleted", err)
+		}
+		if strings.Contains(strings.Join(warnings, "\n"), "shop") {
+			return
+		}
+		f.sim.ClearFaults()
+		time.Sleep(time.Hour)
+		_, err = f.s.connectInFleet(t.Context(), spec)
+		f.check(err)
+		time.Sleep(time.Hour)
+		d, err := f.planFleet(shop("a")).apply(t.Context())
+		if f.check(err); len(f.inAzure("orders")) > 0 && len(d.warnings) == 0 {
+			t.Error("the fleet lost the endpoint and pruning left it behind, both without a warning")
+		}
+	})
+}
+
+// A broken endpoint is handed over to another fleet, and its first fleet replaces it while Azure still
+// returns the old tags. The replacement fails after the deletion. Unless the run warns about the lost
+// tags, the next run takes the endpoint back, and pruning deletes it.
+func TestFailedReplacementDoesNotSilentlyUndoAHandover(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("a", "given\n  maxReplacements: 1")
+		f.applyFleet(file)
+		f.check(f.sim.RejectConnection(f.onlyID("given").String(), "by mistake"))
+		time.Sleep(time.Hour)
+		f.handOverWithLag("given", "billing")
+		f.failCreation("given")
+		d, err := f.planFleet(file).apply(t.Context())
+		if err == nil || len(f.inAzure("given")) > 0 {
+			t.Fatalf("got %v, want a failure after the old endpoint was deleted", err)
+		}
+		if strings.Contains(strings.Join(d.warnings, "\n"), "billing") {
+			return
+		}
+		f.sim.ClearFaults()
+		time.Sleep(time.Hour)
+		f.applyFleet(file)
+		time.Sleep(time.Hour)
+		f.applyFleet(shop("a"))
+		if len(f.inAzure("given")) == 0 {
+			t.Error("the fleet took back the endpoint without a warning, and pruned it")
+		}
+	})
+}
+
+// failCreation makes Azure unavailable for every creation of a private endpoint with the name.
+func (f *fixture) failCreation(name string) {
+	f.t.Helper()
+	f.check(f.sim.InjectFault(simulator.Fault{
+		Method: http.MethodPut, Path: "privateEndpoints/" + name, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1,
+	}))
 }

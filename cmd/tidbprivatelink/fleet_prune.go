@@ -84,8 +84,9 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		}
 		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure or could not be read, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
 	}
-	for _, subscription := range r.deletions.Unsearched {
-		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in subscription %s; the fleet's endpoints in that subscription will be deleted only if you can read them", subscription))
+	if unsearched := r.deletions.Unsearched; len(unsearched) > 0 {
+		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in %s (%s); if the fleet has endpoints there, they are found only if you can read them",
+			counted(len(unsearched), "subscription"), strings.Join(unsearched, ", ")))
 	}
 	return nil
 }
@@ -128,7 +129,14 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 	if !r.options.yes || !r.app.quiet {
 		_, _ = io.WriteString(r.app.log, text.String()) // like progress, it must not stop the run
 	}
-	if r.options.yes || limit != nil {
+	if r.options.yes && limit == nil {
+		return nil
+	}
+	// The warnings can affect the answer, and a run that stops here has no result to print them with.
+	for _, warning := range r.warnings {
+		r.session.warn(warning)
+	}
+	if r.shown = len(r.warnings); limit != nil {
 		return limit
 	}
 	answer, err := r.app.ask(ctx, fmt.Sprintf("Deleting an endpoint drops its database connections. Delete %d of the %d endpoints that fleet %q owns? [y/N] ",

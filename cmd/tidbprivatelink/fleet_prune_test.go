@@ -530,3 +530,40 @@ func TestDeleteNamesOnlyTheEndpointsThatItDeletes(t *testing.T) {
 		}
 	})
 }
+
+// The only entry of a second cluster and subscription is removed, and the credential has lost its role in
+// that subscription. TiDB Cloud still lists the endpoint, so pruning must warn that it could not search there.
+func TestPruningWarnsOfAnUnreadableSubscriptionAtAClusterThatLeftTheFile(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		cluster, subscription := f.sim.AddCluster(simulator.Cluster{}).ClusterID, f.sim.AddSubscription(simulator.AzureRoleOwner)
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: subscription, AddressPrefix: "10.9.0.0/16"})
+		f.applyFleet(shop("a", "b\n  cluster: '"+cluster+"'\n  subnet: "+subnet))
+		f.check(f.sim.AssignRole(subscription, ""))
+		d, err := f.planFleet(shop("a")).apply(t.Context())
+		if f.check(err); len(f.inAzure("b")) > 0 && !strings.Contains(strings.Join(d.warnings, "\n"), subscription) {
+			t.Errorf("b remains in both clouds, and the warnings are %q", d.warnings)
+		}
+	})
+}
+
+func TestFleetWarnsOnceBeforeThePrompt(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		const warning = `theirs: created by fleet "other"`
+		f.fleet(exitDone, "name: other\nendpoints: [{endpoint: theirs}]", "")
+		f.fleet(exitDone, shop("a", "b"), "")
+		f.wantText(f.fleet(exitUsage, shop("a", "theirs"), "--prune --yes --max-deletions 0").log, warning)
+		file := filepath.Join(f.TempDir(), "fleet.yaml")
+		if err := os.WriteFile(file, []byte(shop("a", "theirs")), 0o600); err != nil {
+			f.Fatal(err)
+		}
+		for _, answer := range []string{"n\n", "y\n"} {
+			m, _, log := machineFor(nil, answer)
+			m.asks = true
+			run(f.Context(), []string{"fleet", "-f", file, "--prune", "--simulator=" + f.state}, m)
+			if before, after, asked := strings.Cut(log.String(), "[y/N]"); !asked || strings.Count(before, warning) != 1 || strings.Contains(after, warning) {
+				f.Errorf("answer %q: want one warning before the prompt, got:\n%s", answer, log)
+			}
+		}
+		f.wantEndpoints("a", "theirs")
+	})
+}

@@ -48,11 +48,12 @@ func (r *fleetRun) statesGroup(i int) bool {
 	return stated.resourceGroup != "" || !nameAlone(entry.Endpoint)
 }
 
-// statesSubscription reports whether the file or a flag sets the subscription of entry i, possibly in a resource ID.
+// statesSubscription reports whether the file or a flag sets the subscription of entry i. A subnet's
+// resource ID does not count, because changing the subnet is not a request to delete the endpoint.
 func (r *fleetRun) statesSubscription(i int) bool {
 	entry := r.file.Endpoints[i]
-	stated, w := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
-	return stated.subscription != "" || !nameAlone(entry.Endpoint) || strings.Count(typedID(w.subnet), "/") > 1
+	stated, _ := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
+	return stated.subscription != "" || !nameAlone(entry.Endpoint)
 }
 
 // prunedByName returns the targets of --prune by lowercase name.
@@ -69,12 +70,12 @@ func (r *fleetRun) prunedByName() map[string][]prune.Target {
 }
 
 // checkPrunedRelocation rejects an entry without a subscription or resource group if pruning would
-// delete an endpoint with its name, unless the fleet already owns the entry's endpoint. Other defaults
-// or another subnet have then changed the entry's ID.
+// delete an endpoint with its name. Other defaults or another subnet may have changed the entry's ID,
+// and a run without --prune may already have created an endpoint with the new ID.
 func (r *fleetRun) checkPrunedRelocation(pruned map[string][]prune.Target) error {
 	var problems entryProblems
 	for i, m := range r.members {
-		if owned := m.Exists && ownertag.Owns(r.file.Name, m.Spec.Tags); !owned && m.Err == nil {
+		if m.Err == nil {
 			problems.add(r.file.where(i), r.relocation(i, pruned[strings.ToLower(m.Spec.EndpointID.Name)]))
 		}
 	}
@@ -88,10 +89,10 @@ func (r *fleetRun) relocation(i int, targets []prune.Target) error {
 		switch old := target.Spec.EndpointID; {
 		case target.Err != nil:
 		case !strings.EqualFold(old.SubscriptionID, id.SubscriptionID) && !r.statesSubscription(i):
-			return misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" in the entry to keep the endpoint, or "subscription: %[2]s" to move it`,
+			return misused(`pruning would delete this endpoint from subscription %s, because the entry sets no subscription and defaults to %s, so nothing was changed; set "subscription: %[1]s" and the endpoint's subnet in the entry to keep the endpoint, or "subscription: %[2]s" to delete it`,
 				old.SubscriptionID, id.SubscriptionID)
-		case !r.statesGroup(i):
-			return misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" in the entry to keep the endpoint, or "resourceGroup: %[2]s" to move it`,
+		case !strings.EqualFold(old.ResourceGroupName, id.ResourceGroupName) && !r.statesGroup(i):
+			return misused(`pruning would delete this endpoint from resource group %s, because the entry sets no resource group and defaults to %s, so nothing was changed; set "resourceGroup: %[1]s" and the endpoint's subnet in the entry to keep the endpoint, or "resourceGroup: %[2]s" to delete it`,
 				old.ResourceGroupName, id.ResourceGroupName)
 		}
 	}

@@ -194,3 +194,50 @@ func TestPruningWithAnotherSubscriptionChecksEveryEndpointWithTheName(t *testing
 		}
 	})
 }
+
+// A file sets resourceGroup, but no subscription. The user changes an entry's subnet to one in another
+// subscription, which has a resource group of the same name. Pruning must keep the working endpoint.
+func TestChangingTheSubnetToAnotherSubscriptionKeepsTheEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		other := f.sim.AddSubscription(simulator.AzureRoleOwner)
+		moved := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: other, ResourceGroup: worldGroup, AddressPrefix: "10.9.0.0/16"})
+		file := func(subnet string) string {
+			return "defaults: {resourceGroup: " + worldGroup + "}\n" + shop("a\n  subnet: "+f.s.defaults.subnet, "orders\n  subnet: "+subnet)
+		}
+		f.applyFleet(file(f.s.defaults.subnet))
+		original := f.onlyID("orders").String()
+		f.pruneUnlessRefused(file(moved))
+		if ids := f.inAzure("orders"); !slices.Contains(ids, original) {
+			t.Errorf("%s was deleted, and Azure now has %q", original, ids)
+		}
+		f.applyFleet(file(moved + "\n  subscription: " + other))
+		if id := f.onlyID("orders"); id.SubscriptionID != other {
+			t.Errorf("got %s, want the endpoint in the entry's subscription", id)
+		}
+	})
+}
+
+// A fleet is created in a profile's resource group. A run without that profile and without --prune
+// creates a second endpoint. The file has not changed, so pruning must keep the original.
+func TestPruningKeepsAnEndpointAfterARunWithoutItsProfile(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "defaults: {subnet: " + f.s.defaults.subnet + "}\n" + shop("orders")
+		f.sim.AddResourceGroup("apps", "eastus2")
+		f.s.defaults.resourceGroup = "apps"
+		f.applyFleet(file)
+		f.s.defaults.resourceGroup = ""
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		r, err := (&app{}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{})
+		f.check(err)
+		_, err = r.apply(t.Context())
+		f.check(err)
+		if f.pruneUnlessRefused(file); len(f.inAzure("orders")) != 2 {
+			t.Fatalf("got %q, want both endpoints", f.inAzure("orders"))
+		}
+		f.applyFleet(file + "  resourceGroup: apps\n")
+		if id := f.onlyID("orders"); id.ResourceGroupName != "apps" {
+			t.Errorf("got %s, want the original endpoint", id)
+		}
+	})
+}

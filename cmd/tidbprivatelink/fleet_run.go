@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 )
 
@@ -24,6 +25,7 @@ type fleetRun struct {
 	members   []prune.Member // the entries to connect; none with --delete
 	deletions prune.Plan
 	warnings  []string
+	shown     int // the number of warnings that confirm has printed
 }
 
 // newFleetRun reads which endpoints the fleet owns. It changes nothing.
@@ -142,7 +144,7 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 		d.next = r.nothingToDelete()
 	}
 	view.Warnings = r.warnings
-	d.data, d.warnings = view, r.warnings
+	d.data, d.warnings = view, r.warnings[r.shown:]
 	err := r.failure(ctx, unconnected+undeleted, &problems)
 	if err != nil && ctx.Err() == nil && !r.session.progress.quiet {
 		err = &toldError{strings.Join(summary, ", and "), err}
@@ -171,6 +173,7 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 		}
 	}
 	specs, entries := r.readable()
+	ctx, replaced := ownertag.WithReplaced(ctx)
 	for result := range r.owner.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.concurrency}) {
 		i := entries[result.Index]
 		if finished(i, result.Err); result.Err == nil {
@@ -180,7 +183,7 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 	if differing := s.progress.fleet.otherTags; len(differing) > 0 {
 		r.warn(differing, "the tags in Azure differ from the tags in the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
 	}
-	r.warnOfLostOwners(ctx, errs)
+	r.warnOfLostOwners(replaced, errs)
 	r.warnOfUnowned(ctx, errs)
 	return snapshots, errs
 }

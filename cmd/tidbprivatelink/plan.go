@@ -43,7 +43,7 @@ type detailedPlanView struct {
 
 // planConnect returns what to print for the plan of connect.
 func (s *session) planConnect(ctx context.Context, spec endpoint.Spec) (*document, error) {
-	spec, _, err := s.withOwner(ctx, spec)
+	spec, err := s.withOwner(ctx, spec)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ endpoints:
 		{"status broken --scenario scenario.yaml", exitDone, "Rejected"},
 		{"inspect working --scenario scenario.yaml --cluster shop", exitDone, "reaches the endpoint: yes"},
 		{"plan orders --scenario scenario.yaml", exitPending, "/apps/providers/Microsoft.Network/virtualNetworks/web/subnets/default"},
-		{"audit --scenario scenario.yaml -o tsv", exitPending, "disconnect broken --scenario scenario.yaml"},
+		{"audit --scenario scenario.yaml -o tsv", exitPending, "/subnets/default --scenario scenario.yaml"},
 		{"status connected --scenario scenario.yaml", exitFailed, "simulated"},
 		{"connect orders --scenario scenario.yaml --simulator=state.json", exitDone, "Active"},
 		{"status orders --scenario scenario.yaml --simulator=state.json", exitDone, "Active"},

@@ -3,17 +3,14 @@ package prune
 import (
 	"cmp"
 	"context"
-	"errors"
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // batchSize is the number of endpoints that are deleted together. They share their reads of TiDB
@@ -62,23 +59,12 @@ func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int)
 	return errs
 }
 
-// checkTarget returns the reason to skip a target, if any. It compares a network interface whose name
-// is too long for the target's spec.
+// checkTarget returns the reason to skip a target, if any.
 func (f Fleet) checkTarget(ctx context.Context, target Target) error {
-	if err := cmp.Or(target.Err, ctx.Err()); err != nil || target.Spec.CustomNetworkInterfaceName != "" || target.networkInterfaceID == "" {
+	if err := cmp.Or(target.Err, ctx.Err()); err != nil {
 		return err
 	}
-	e, err := f.Azure.GetPrivateEndpoint(ctx, target.Spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-	switch {
-	case errors.Is(err, privatelink.ErrNotFound):
-		return nil // its registration may still exist
-	case err == nil && !strings.EqualFold(e.NetworkInterfaceID, target.networkInterfaceID):
-		return &endpoint.Error{
-			Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
-			Found: "it was re-created after the plan was made, so it was not deleted", Remedy: "run the command again to review the new endpoint",
-		}
-	}
-	return err
+	return target.instance.CheckNotRecreated(ctx, f.Azure)
 }
 
 // finish steps a fleet until no member has work left.

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -20,12 +23,12 @@ func groupOf(id privatelink.PrivateEndpointID) ResourceGroup {
 }
 
 // inventory contains private endpoints by key.
-type inventory map[string]privatelink.PrivateEndpoint
+type inventory map[string]Instance
 
 func key(id privatelink.PrivateEndpointID) string { return strings.ToLower(id.String()) }
 
 func (v inventory) add(ctx context.Context, azure *privatelink.Client, id privatelink.PrivateEndpointID) error {
-	e, err := azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	e, err := ReadInstance(ctx, azure, id)
 	if err == nil {
 		v[key(id)] = e
 	}
@@ -35,12 +38,17 @@ func (v inventory) add(ctx context.Context, azure *privatelink.Client, id privat
 func (v inventory) addAll(ctx context.Context, azure *privatelink.Client, group ResourceGroup) error {
 	pager := azure.NewListPrivateEndpointsPager(group.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group.Name})
 	for pager.More() {
-		page, err := pager.NextPage(ctx)
+		var response *http.Response
+		page, err := pager.NextPage(policy.WithCaptureResponse(ctx, &response))
 		if err != nil {
 			return err
 		}
+		guidOf := map[string]string{}
+		for _, e := range decodeGUIDs(response).Value {
+			guidOf[strings.ToLower(e.ID)] = e.Properties.ResourceGUID
+		}
 		for _, e := range page.PrivateEndpoints {
-			v[key(e.ID)] = e
+			v[key(e.ID)] = Instance{e, guidOf[key(e.ID)]}
 		}
 	}
 	return nil

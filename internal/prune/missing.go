@@ -48,7 +48,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 			return false, err
 		}
 	}
-	e, group := found[key(r.id)], r.nodeGroup()
+	e, group := found[key(r.id)].PrivateEndpoint, r.nodeGroup()
 	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
 	// message when the registered endpoint is gone (assumed).
 	tagged := nodeGroupOf(e)

@@ -31,8 +31,6 @@ type Fleet struct {
 type Member struct {
 	// Spec is the spec to connect. It has this fleet's ownership tags unless the endpoint is adopted.
 	Spec endpoint.Spec
-	// Exists reports whether Azure has the endpoint in the spec's subnet.
-	Exists bool
 	// OtherFleet is the name of another fleet that owns the endpoint, or "".
 	OtherFleet string
 	// Err is set if Azure could not be read. Spec must not be connected then.
@@ -67,10 +65,9 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 		existing, exists := group.endpoints[key(id)]
 		if exists && existing.SubnetID != (privatelink.SubnetID{}) && !existing.SubnetID.Equal(spec.SubnetID) {
 			// The spec can neither adopt nor replace this endpoint, so it must not inherit its owner.
-			existing, exists = privatelink.PrivateEndpoint{}, false
+			existing, exists = Instance{}, false
 		}
-		members[i] = f.member(ctx, spec, existing, exists, known)
-		members[i].Exists = exists
+		members[i] = f.member(ctx, spec, existing.PrivateEndpoint, exists, known)
 	}
 	return members
 }

@@ -28,7 +28,7 @@ type Scope struct {
 
 // Target is an endpoint that has a fleet's tag and is not to be kept.
 type Target struct {
-	// Spec describes this endpoint, but not a later one with the same name.
+	// Spec is the spec for deleting the endpoint.
 	Spec endpoint.Spec
 	// Address is the IP address in TiDB Cloud, or "" if the endpoint is not registered.
 	Address string
@@ -39,7 +39,7 @@ type Target struct {
 	// Err is the reason why the endpoint must not be deleted, or nil.
 	Err error
 
-	networkInterfaceID string
+	instance Instance
 }
 
 // ErrOtherCluster is the error of a Target whose cluster is outside the Scope.
@@ -60,7 +60,7 @@ type Plan struct {
 	Missing []privatelink.PrivateEndpointID
 	// Orphans are the orphaned registrations of the clusters and resource groups in scope.
 	Orphans []orphan
-	// Unsearched are the subscriptions that a cluster in scope uses but the caller cannot list entirely.
+	// Unsearched are the subscriptions of the scope or of any registration that the caller cannot list entirely.
 	Unsearched []string
 }
 
@@ -86,19 +86,16 @@ func (p Plan) Deletions() (n int) {
 // Plan finds the endpoints that the fleet owns and no longer lists. It searches the subscriptions of
 // the scope and those in which TiDB Cloud lists an endpoint, and changes nothing.
 func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
-	listed, clusters, groups := map[string]endpoint.NodeGroupID{}, map[string]bool{}, map[ResourceGroup]need{}
+	listed, clusters, groups := map[string]endpoint.NodeGroupID{}, map[string]bool{}, map[ResourceGroup]bool{}
 	for _, spec := range scope.Listed {
-		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = spec.NodeGroup, true, required
+		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = spec.NodeGroup, true, true
 	}
 	if scope.Cluster != "" {
 		clusters[scope.Cluster] = true
 	}
 	if g := scope.ResourceGroup; g.SubscriptionID != "" {
 		g = ResourceGroup{strings.ToLower(g.SubscriptionID), strings.ToLower(g.Name)}
-		groups[g] = max(groups[g], expected)
-		if len(scope.Listed) == 0 {
-			groups[g] = required
-		}
+		groups[g] = groups[g] || len(scope.Listed) == 0
 	}
 	ownGroups := maps.Clone(groups)
 	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
@@ -107,11 +104,9 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	}
 	inScope := func(cluster string) bool { return scope.AllClusters || clusters[cluster] }
 	for _, r := range registrations {
-		need := optional
-		if inScope(r.ClusterID) {
-			need = expected
+		if group := groupOf(r.id); !groups[group] {
+			groups[group] = false // search it, but do not require it
 		}
-		groups[groupOf(r.id)] = max(groups[groupOf(r.id)], need)
 	}
 	var plan Plan
 	found := inventory{}
@@ -147,14 +142,14 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	for _, id := range slices.Sorted(maps.Keys(found)) {
 		_, isListed := listed[id]
 		switch e := found[id]; {
-		case !f.owns(e):
+		case !f.owns(e.PrivateEndpoint):
 			if isListed && scope.DeleteListed {
 				plan.Adopted = append(plan.Adopted, e.ID)
 			}
 		case isListed && !scope.DeleteListed:
 			plan.Kept++
 		default:
-			target := Target{Spec: specOf(e), Address: current[id].PrivateIPAddress, Tags: e.Tags, networkInterfaceID: e.NetworkInterfaceID}
+			target := Target{Spec: specOf(e.PrivateEndpoint), Address: current[id].PrivateIPAddress, Tags: e.Tags, instance: e}
 			if group := &target.Spec.NodeGroup; group.ID == "" && group.Cluster == current[id].ClusterID {
 				group.ID = current[id].TidbNodeGroupID // a tag that was set by hand may omit it
 			}
@@ -169,8 +164,8 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	return plan, nil
 }
 
-// specOf returns a spec for deleting an endpoint. Azure gives each network interface a unique name, so
-// package endpoint leaves the endpoint alone if somebody re-creates it before it is deleted.
+// specOf returns a spec for deleting an endpoint. With the subnet and the network interface name, package
+// endpoint can detect most endpoints that are re-created while their deletion is in progress.
 func specOf(e privatelink.PrivateEndpoint) endpoint.Spec {
 	spec := endpoint.Spec{NodeGroup: nodeGroupOf(e), EndpointID: e.ID, SubnetID: e.SubnetID}
 	// The name that Azure generates for a long endpoint name can exceed the limit for a custom name.
@@ -181,20 +176,11 @@ func specOf(e privatelink.PrivateEndpoint) endpoint.Spec {
 	return spec
 }
 
-// need is how to treat a resource group that the caller cannot read.
-type need int
-
-const (
-	optional need = iota // skip it
-	expected             // report its subscription as unsearched
-	required             // fail
-)
-
 // search adds the endpoints in the subscriptions of the groups to found. If a subscription cannot be
-// listed, it lists the groups instead.
-func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceGroup]need) (unsearched []string, err error) {
+// listed, it lists the groups instead. It fails if it cannot read a group whose value is true.
+func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceGroup]bool) (unsearched []string, err error) {
 	subscriptions := map[string]error{}
-	for group, need := range groups {
+	for group, required := range groups {
 		denied, listed := subscriptions[group.SubscriptionID]
 		if !listed {
 			denied = found.addAll(ctx, f.Azure, ResourceGroup{SubscriptionID: group.SubscriptionID})
@@ -203,16 +189,14 @@ func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceG
 		if denied == nil {
 			continue
 		}
-		if need != optional {
-			unsearched = append(unsearched, group.SubscriptionID)
-		}
+		unsearched = append(unsearched, group.SubscriptionID)
 		err := denied
 		if errors.Is(denied, privatelink.ErrPermission) && group.Name != "" {
 			if err = found.addAll(ctx, f.Azure, group); errors.Is(err, privatelink.ErrNotFound) {
 				continue // the resource group was deleted
 			}
 		}
-		if err != nil && (need == required || !inaccessible(err)) {
+		if err != nil && (required || !inaccessible(err)) {
 			return nil, err
 		}
 	}
