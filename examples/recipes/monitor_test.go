@@ -2,7 +2,9 @@ package recipes
 
 import (
 	"context"
+	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -34,6 +36,21 @@ func deleteOrphan(ctx context.Context, client *endpoint.Client, finding endpoint
 	if len(finding.SafeToDelete) == 0 || finding.NodeGroup.Cluster == "" {
 		return nil // a person must decide; show finding.Remedy
 	}
+	if !slices.Contains(finding.SafeToDelete, endpoint.OriginAzure) {
+		// Disconnect could also delete a private endpoint that somebody has just created with this name.
+		service, err := client.Service(ctx, finding.NodeGroup, nil)
+		if err != nil {
+			return err
+		}
+		ep, err := service.Endpoint(ctx, finding.EndpointID, nil)
+		if err != nil {
+			return err
+		}
+		if ep.Snapshot().Connection.ID != finding.Connection.ID {
+			return errors.New("the registration has changed; run the audit again")
+		}
+		return ep.Unregister(ctx, nil)
+	}
 	id, err := privatelink.ParsePrivateEndpointID(finding.EndpointID)
 	if err != nil {
 		return err
@@ -48,6 +65,15 @@ func TestListAndDeleteOrphans(t *testing.T) {
 			t.Fatal(err)
 		}
 		ctx, group := t.Context(), clouds.Spec.NodeGroup
+		orphan := clouds.Spec
+		orphan.EndpointID.Name = "orphan"
+		if _, err := clouds.Client.Connect(ctx, orphan, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Azure.BeginDeletePrivateEndpoint(ctx, orphan.ID(), nil); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Hour)
 		scope := endpoint.AuditScope{SubscriptionIDs: []string{clouds.Spec.SubnetID.SubscriptionID}, ClusterIDs: []string{group.Cluster}}
 		result, err := clouds.Client.Audit(ctx, scope, nil)
 		if err != nil {
