@@ -19,7 +19,7 @@ import (
 // (assumed: neither cloud documents a bound).
 const defaultConfirmAfter = 2 * time.Minute
 
-// confirmLooks is the number of reads that confirm a conclusion.
+// confirmLooks is the minimum number of reads that confirm a conclusion.
 const confirmLooks = 6
 
 // confirmAt returns when the next read is due after the given number of reads, measured from the
@@ -34,6 +34,8 @@ func confirmAt(looks int, after time.Duration) time.Duration {
 		return after / 4
 	case 4:
 		return after / 2
+	case 5:
+		return after - after/24 // if reads lag by nearly that long, the last read must not decide alone
 	}
 	return after
 }

@@ -76,7 +76,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// A stale replica may hide what the run did not delete itself.
 		return now.Unproven || !now.Begun.unregister || !now.Begun.remove && !g.registrationOnly
 	case action == ActionNone && g.registrationOnly:
-		return !now.Begun.unregister && (now.Unproven || now.endpoint.alive())
+		return !now.Begun.unregister && now.Unproven
 	}
 	return false
 }

@@ -51,7 +51,11 @@ func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration,
 	if !doubtful || m.Doubt.Subject != "" && m.Doubt.Subject != subject {
 		m.Doubt = doubt{}
 	}
-	if conclusion := conclusion(action, err); doubtful && (s.looked || m.Doubt.Conclusion != conclusion) {
+	conclusion := conclusion(action, err)
+	if err == nil && m.ServiceGone {
+		conclusion += " (the cluster was not found)" // such a read has no list, so it does not confirm earlier lists
+	}
+	if doubtful && (s.looked || m.Doubt.Conclusion != conclusion) {
 		m.Doubt.add(conclusion, s.at)
 		m.Doubt.Subject = subject
 	}

@@ -25,18 +25,18 @@ func TestNext(t *testing.T) {
 			s.outcome = outcome{refused: true}
 		},
 	}
-	const confirming = "Confirm 5s, Confirm 10s, Confirm 15s, Confirm 30s, Confirm 1m0s, "
+	const confirming = "Confirm 5s, Confirm 10s, Confirm 15s, Confirm 30s, Confirm 55s, Confirm 5s, "
 	for name, test := range map[string]struct{ steps, want string }{
 		"a wait has the pause of the reply": {"pending pending+hint healthy+hint", "WaitUntilActive 30s, WaitUntilActive 7s, None 0s"},
 		"a change has none":                 {"absent+hint", "CreateEndpoint 0s"},
-		"a deletion takes six looks":        {strings.Repeat("failed ", 6), confirming + "DeleteEndpoint 0s"},
+		"a deletion takes seven reads":      {strings.Repeat("failed ", 7), confirming + "DeleteEndpoint 0s"},
 		"another picture starts them again": {"failed failed pending failed", "Confirm 5s, Confirm 10s, WaitUntilActive 30s, Confirm 5s"},
-		"only looks count":                  {strings.Repeat("failed ", 5) + "failed+unlooked failed", confirming + "Confirm 5s, DeleteEndpoint 0s"},
+		"only looks count":                  {strings.Repeat("failed ", 5) + "failed+unlooked failed", confirming + "DeleteEndpoint 0s"},
 		"a failed look decides nothing":     {"absent blind blind", "CreateEndpoint 0s, CreateEndpoint 5s, CreateEndpoint 10s"},
 		"a look follows each refusal":       {"absent absent+refused absent absent+refused", "CreateEndpoint 0s, Confirm 5s, CreateEndpoint 0s, Confirm 10s"},
 		"unless its work is done":           {"absent pending+refused", "CreateEndpoint 0s, WaitUntilActive 30s"},
-		"an error takes six looks":          {strings.Repeat("typo ", 6), confirming + "not found"},
-		"in seconds if nothing has begun":   {strings.Repeat("absent+typo ", 6), "Confirm 400ms, Confirm 800ms, Confirm 1.3s, Confirm 2.5s, Confirm 5s, not found"},
+		"an error takes seven reads":        {strings.Repeat("typo ", 7), confirming + "not found"},
+		"in seconds if nothing has begun":   {strings.Repeat("absent+typo ", 7), "Confirm 400ms, Confirm 800ms, Confirm 1.3s, Confirm 2.5s, Confirm 4.6s, Confirm 400ms, not found"},
 	} {
 		var m memory
 		var got []string
@@ -67,7 +67,7 @@ func TestNext(t *testing.T) {
 // The looks that confirm are spread over the whole time, and the second comes soon.
 func TestConfirmAt(t *testing.T) {
 	t.Parallel()
-	for looks, want := range []time.Duration{5 * time.Second, 5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 2 * time.Minute} {
+	for looks, want := range []time.Duration{5 * time.Second, 5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute, 115 * time.Second, 2 * time.Minute} {
 		if got := confirmAt(looks, 2*time.Minute); got != want {
 			t.Errorf("after %d looks the next is due at %v, want %v", looks, got, want)
 		}

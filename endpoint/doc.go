@@ -67,7 +67,7 @@
 //
 // A replica can return stale data, and a proxy can respond instead of a cloud. The client
 // therefore does not replace an endpoint, reject it or treat it as deleted after a single
-// read. Six reads that span [ClientOptions].ConfirmAfter must agree, and a read that
+// read. At least six reads that span [ClientOptions].ConfirmAfter must agree, and a read that
 // differs restarts the count. During this time the action is [ActionConfirm].
 //
 //   - If a spec refers to a resource that does not exist and no work has started, the

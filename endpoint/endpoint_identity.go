@@ -3,6 +3,7 @@ package endpoint
 import (
 	"cmp"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -29,11 +30,21 @@ func (id identity) after(read EndpointSnapshot) identity {
 }
 
 // identify makes the last read the endpoint's identity.
-func (e *Endpoint) identify(unconfirmed bool) {
+func (e *Endpoint) identify() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.known = e.known.after(e.snapshot)
-	e.known.unconfirmed = unconfirmed
+	e.known.unconfirmed = false
+}
+
+// doubtIfDeleted notes that a read, which started at the given time, shows what the client has just deleted.
+func (e *Endpoint) doubtIfDeleted(start time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	seen, nic := &e.service.client.seen, e.snapshot.NetworkInterfaceID
+	if seen.isRetired(e.snapshot.Connection.ID, start) || uniqueInterface(nic) && seen.isRetired(nic, start) {
+		e.known.unconfirmed = true
+	}
 }
 
 // beginCall prepares the endpoint for a call that may come long after the previous one, and returns its identity.

@@ -13,19 +13,19 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 			return nil, err
 		}
 	}
-	known, registered, start := e.beginCall(), e.Snapshot().Connection.Status.registered(), time.Now()
+	known, last, start := e.beginCall(), e.Snapshot(), time.Now()
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if goal.registrationOnly {
-		run.recorded, run.Unproven = known.registration, registered || known.registered
+		run.recorded, run.Unproven = known.registration, known.registered || last.Connection.Status.registered() || last.alive()
 	}
 	if err == nil {
 		err = run.finish(ctx)
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
 	if err != nil {
-		e.known.unconfirmed = e.known.unconfirmed || e.service.client.seen.isRetired(e.snapshot.Connection.ID, start)
+		e.doubtIfDeleted(start)
 	} else if !goal.keeps {
+		e.mu.Lock()
+		defer e.mu.Unlock()
 		e.known.registered = false
 	}
 	return run, err

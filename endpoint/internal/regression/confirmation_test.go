@@ -226,3 +226,25 @@ func TestContinuedDisconnectFindsANewEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// A new endpoint is disconnected just after its acceptance, while TiDB Cloud's reads lag by 90 seconds. The
+// last read of the confirmation wrongly reports the service as not found. That read lists no registrations,
+// so it must not complete the confirmation that there is none.
+func TestOneMissingServiceDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}})
+		w.register(w.Spec, w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress)
+		done := make(chan error, 1)
+		go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(100 * time.Second)
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Cloud: "tidbcloud", Method: http.MethodGet, Path: "privateLinkService",
+			Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004",
+		}))
+		check(t, <-done)
+		if time.Sleep(time.Hour); w.remains() != "" {
+			t.Error("Disconnect succeeds, and this remains:", w.remains())
+		}
+	})
+}

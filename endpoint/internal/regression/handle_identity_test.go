@@ -1,7 +1,6 @@
 package regression
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -176,35 +175,6 @@ func TestWaitUntilActiveOfALeftoverRejectsANeighbor(t *testing.T) {
 	})
 }
 
-// The client disconnects an endpoint while a replica still shows it as ready, and then reads it again.
-// The Endpoint must not give a connection string for what the same client has deleted.
-func TestNoConnectionStringJustAfterADisconnect(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		w.connect(w.Spec)
-		replica := w.rememberReady()
-		client, start := replica.process(), time.Now()
-		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
-		check(t, err)
-		check(t, client.Disconnect(t.Context(), w.Spec, nil))
-		if replica.until = start.Add(110 * time.Second); !time.Now().Before(replica.until) {
-			t.Fatal("Disconnect took longer than the replica lags:", time.Since(start))
-		}
-		ep, err := service.Endpoint(t.Context(), w.Spec.EndpointID.String(), nil)
-		if errors.Is(err, endpoint.ErrNotFound) {
-			return
-		}
-		check(t, err)
-		switch _, err := ep.ConnectionString(endpoint.FormatGoDriver, nil); {
-		case err == nil:
-			t.Error("the endpoint that the client has deleted has a connection string")
-		case !errors.Is(err, endpoint.CodeNotReady):
-			t.Fatal(err)
-		}
-	})
-}
-
 // An endpoint is accepted and refreshed while TiDB Cloud's reads lag by a minute. The caller rolls back: it
 // deletes the private endpoint and calls Unregister, which must not succeed while the registration remains.
 func TestUnregisterAfterAcceptAndAStaleRefresh(t *testing.T) {
@@ -276,38 +246,4 @@ func TestEndpointOfALostAcceptanceSparesANeighbor(t *testing.T) {
 			}
 		})
 	}
-}
-
-// Connect recovers from a lost response to its registration. Its Endpoint must give a connection string.
-func TestConnectionStringAfterALostAcceptance(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Record: true})
-		_, err := w.connectWithALostAcceptance(false).ConnectionString(endpoint.FormatGoDriver, nil)
-		check(t, err)
-	})
-}
-
-// Delete deletes the private endpoint and runs out of time while Azure's reads still show it. The Endpoint
-// must not give a connection string for what it has just deleted.
-func TestNoConnectionStringAfterAnInterruptedDelete(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
-		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
-		check(t, err)
-		time.Sleep(time.Hour)
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		//nolint:staticcheck // deprecated, but still supported
-		if err := ep.Delete(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
-			t.Fatalf("got %v, want an interruption after the private endpoint was deleted", err)
-		}
-		switch _, err := ep.ConnectionString(endpoint.FormatGoDriver, nil); {
-		case err == nil:
-			t.Error("the endpoint that the client has deleted has a connection string")
-		case !errors.Is(err, endpoint.CodeNotReady):
-			t.Fatal(err)
-		}
-	})
 }

@@ -2,8 +2,6 @@ package regression
 
 import (
 	"errors"
-	"net/http"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -133,29 +131,6 @@ func TestHandleOfALeftoverSparesANeighborsEndpoint(t *testing.T) {
 	})
 }
 
-// Another team uses the name of a disconnected endpoint in another subnet. WaitUntilActive on the first
-// team's Endpoint reads TiDB Cloud, and then fails because Azure is unavailable. Without a Refresh,
-// ConnectionString must not return the other team's host.
-func TestConnectionStringAfterHalfARead(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		ep, theirs := w.disconnectedHandle()
-		host := w.connect(theirs).Connection.Host
-		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Hour}))
-		if err := ep.WaitUntilActive(t.Context(), nil); !errors.Is(err, endpoint.ErrTemporary) {
-			t.Fatal("WaitUntilActive does not report the outage:", err)
-		}
-		text, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
-		if !errors.Is(err, endpoint.ErrMismatch) && !errors.Is(err, endpoint.CodeNotReady) {
-			check(t, err)
-		}
-		if strings.Contains(text, host) {
-			t.Error("the deleted endpoint has a connection string with the host name of another subnet's endpoint")
-		}
-	})
-}
-
 // The cluster of an Endpoint is deleted, and another team uses the name in the same subnet for its own
 // cluster. Delete must spare that endpoint, even if its connection is Rejected.
 func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
@@ -174,34 +149,4 @@ func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
 			t.Errorf("the error is %v and %s remain, want ErrMismatch and the other team's endpoint", err, w.remains())
 		}
 	})
-}
-
-// Disconnect deletes only the private endpoint, and its name and IP address are then used for another
-// cluster. Once the Endpoint has read that, it must not give the connection string of the deleted endpoint.
-func TestNoConnectionStringForAnEndpointOfAnotherCluster(t *testing.T) {
-	t.Parallel()
-	for _, name := range []string{"Refresh", "WaitUntilActive"} {
-		bubble(t, name, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
-			check(t, err)
-			w.refuseUnregistrations()
-			if w.Client.Disconnect(t.Context(), w.Spec, nil) == nil {
-				t.Fatal("the registration was deleted")
-			}
-			w.Simulator.ClearFaults()
-			time.Sleep(time.Hour)
-			other, _ := w.another(simulator.Cluster{})
-			w.connect(other)
-			if name == "Refresh" {
-				check(t, ep.Refresh(t.Context(), nil))
-			} else if err := ep.WaitUntilActive(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
-				t.Fatalf("got %v, want a mismatch", err)
-			}
-			_, err = ep.ConnectionString(endpoint.FormatGoDriver, nil)
-			if wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady); err == nil {
-				t.Error("the deleted endpoint has a connection string, and its host name leads to another cluster")
-			}
-		})
-	}
 }

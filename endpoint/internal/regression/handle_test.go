@@ -3,6 +3,7 @@ package regression
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -282,4 +283,49 @@ func TestFailedCreationDoesNotReviveADeletedEndpointWithACustomInterface(t *test
 			t.Error("CreateEndpoint succeeded, and there is no private endpoint")
 		}
 	})
+}
+
+// An endpoint is accepted in the console while TiDB Cloud's reads lag by a minute. Unregister sees its Pending
+// connection and starts to confirm the empty list. One read of Azure that misses the endpoint must not end
+// that confirmation with success.
+func TestUnregisterKeepsConfirmingAfterOneMissedRead(t *testing.T) {
+	t.Parallel()
+	for _, skip := range []int{0, 1, 3} {
+		bubble(t, fmt.Sprint("read ", skip+1), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+			created := w.createInAzure(w.Spec, w.ServiceID)
+			ep := w.handle(w.Client)
+			w.register(w.Spec, created.PrivateIPAddress)
+			check(t, w.Simulator.InjectFault(simulator.Fault{
+				Method: http.MethodGet, Path: w.Spec.EndpointID.String(), Skip: skip,
+				Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound",
+			}))
+			check(t, ep.Unregister(t.Context(), nil))
+			if time.Sleep(time.Hour); w.registrations() > 0 {
+				t.Error("Unregister succeeds, and this remains:", w.remains())
+			}
+		})
+	}
+}
+
+// An endpoint is created, accepted in the console and unregistered at once, while the replicas of both clouds
+// lag by up to 75 seconds. Unregister must not succeed while the registration remains.
+func TestUnregisterOfANewEndpointWhileReplicasTakeTurns(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		bubble(t, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Seed: seed + 1, ReadLag: simulator.ReadLag{Azure: 75 * time.Second, TiDBCloud: 75 * time.Second}})
+			service, err := w.Client.Service(t.Context(), w.Spec.NodeGroup, nil)
+			check(t, err)
+			spec := w.Spec
+			spec.PrivateIPAddress = "10.0.0.9"
+			ep, err := service.CreateEndpoint(t.Context(), spec, nil)
+			check(t, err)
+			w.register(spec, spec.PrivateIPAddress)
+			check(t, ep.Unregister(t.Context(), nil))
+			if time.Sleep(time.Hour); w.registrations() > 0 {
+				t.Error("Unregister succeeds, and this remains:", w.remains())
+			}
+		})
+	}
 }

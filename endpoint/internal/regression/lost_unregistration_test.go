@@ -159,3 +159,34 @@ func (w testbed) acceptInterrupted() *endpoint.Endpoint {
 	}
 	return ep
 }
+
+// A private endpoint was re-created after it was registered. As the error advises, the caller unregisters it in
+// order to accept it again. The response to the deletion is lost in a short outage. Unregister must not
+// go on to delete the DISCOVERED entry of the new endpoint, which would disconnect it for good.
+func TestLostUnregistrationSparesTheRecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		var until time.Time
+		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.URL.Host != "management.azure.com" && time.Now().Before(until) {
+				return nil, simulator.ErrConnectionReset
+			}
+			response, err := w.Simulator.Do(r)
+			if err == nil && until.IsZero() && r.Method == http.MethodDelete && response.StatusCode == http.StatusOK {
+				until = time.Now().Add(100 * time.Second)
+				return nil, errors.Join(simulator.ErrConnectionReset, response.Body.Close())
+			}
+			return response, err
+		}))
+		check(t, ep.Unregister(t.Context(), nil))
+		if status := w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus; status != "Pending" {
+			t.Errorf("the re-created endpoint is %s, so it cannot be accepted", status)
+		}
+	})
+}
