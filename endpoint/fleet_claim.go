@@ -100,7 +100,7 @@ func (m *member) updateClaim() {
 	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
 		m.TakenBack = nil
 	}
-	m.narrowClaim(now)
+	m.narrowClaim(now.endpoint)
 	if m.created && !now.endpoint.Connection.Status.registered() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
@@ -125,29 +125,52 @@ func (m *member) updateClaim() {
 	}
 }
 
+// expireCreation drops the specs of a creation with an unknown outcome that the last read does not match.
+// Otherwise they would match somebody else's endpoint at any later time.
+func (m *member) expireCreation(e EndpointSnapshot) {
+	c := &m.Owned
+	if c.Other != nil && !e.mayBe(*c.Other) {
+		c.Other = nil
+	}
+	switch {
+	case e.mayBe(c.Spec):
+	case c.Other != nil:
+		c.Spec, c.Other = *c.Other, nil
+	case c.Registration == "":
+		m.Owned, m.created = c.withoutEndpoint(), m.created && m.createdAt.After(c.Unproven)
+	}
+}
+
 // narrowClaim ties the claim of an earlier spec to its endpoint's network interface, once a read no
 // longer shows that endpoint. A later endpoint that matches the earlier spec is somebody else's. If
 // the read was stale, the member's own endpoint still matches.
-func (m *member) narrowClaim(now situation) {
-	owned := &m.Owned.Spec
-	if m.Owned.Group == "" || owned.CustomNetworkInterfaceName != "" || m.blind() || errors.Is(m.err, ErrTemporary) {
+func (m *member) narrowClaim(e EndpointSnapshot) {
+	if m.blind() || errors.Is(m.err, ErrTemporary) {
 		return
 	}
-	sent := m.Owned.Unproven
-	if !sent.IsZero() && m.azureRead.Sub(sent) < m.client.confirmAfter() {
-		return // a stale read may hide a new endpoint, whose interface is not known
-	}
-	replaced := !sameShape(m.spec, *owned) || !m.mayBeAt(owned.NodeGroup, m.spec.NodeGroup)
-	missing := now.endpoint.ProvisioningState == "" || len(now.endpoint.fromSpec(*owned)) > 0
-	switch {
-	case replaced && missing:
-		owned.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
-		if owned.CustomNetworkInterfaceName == "" && m.Owned.Other == nil && !sent.IsZero() {
-			m.Owned = m.Owned.withoutEndpoint() // no read has ever shown the endpoint, so its creation had no effect
+	if sent := m.Owned.Unproven; !sent.IsZero() {
+		if m.azureRead.Sub(sent) < m.client.confirmAfter() {
+			return // a stale read may hide a new endpoint, whose interface is not known
 		}
-	case replaced && !sent.IsZero():
-		owned.CustomNetworkInterfaceName, m.Owned.Unproven = lastSegment(now.endpoint.NetworkInterfaceID), time.Time{}
+		m.expireCreation(e)
 	}
+	c := &m.Owned
+	replaced := !sameShape(m.spec, c.Spec) || !m.mayBeAt(c.Spec.NodeGroup, m.spec.NodeGroup)
+	switch {
+	case c.Group == "" || c.Spec.CustomNetworkInterfaceName != "" || !replaced:
+	case !e.mayBe(c.Spec):
+		c.Spec.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
+		if c.Spec.CustomNetworkInterfaceName == "" && !c.Unproven.IsZero() {
+			m.Owned = c.withoutEndpoint() // only a registration was ever seen
+		}
+	case !c.Unproven.IsZero():
+		c.Spec.CustomNetworkInterfaceName, c.Unproven = lastSegment(e.NetworkInterfaceID), time.Time{}
+	}
+}
+
+// mayBe reports whether Azure has a private endpoint that does not differ from a spec.
+func (s EndpointSnapshot) mayBe(spec Spec) bool {
+	return s.ProvisioningState != "" && len(s.fromSpec(spec)) == 0
 }
 
 // sameShape reports whether two specs agree on what the ownership check compares in Azure.

@@ -21,7 +21,8 @@ import (
 // that the spec does not describe the endpoint, which was left alone.
 //
 // As in Disconnect, an endpoint that the current spec describes is deleted even if somebody else has
-// re-created it. An endpoint of an earlier spec is skipped if its network interface has another name
+// re-created it. A spec without a subnet describes an endpoint in any subnet, so pass an empty Spec
+// instead if the subnet is not known. An endpoint of an earlier spec is skipped if its network interface has another name
 // than the recorded one. A custom interface name can be reused, so such an endpoint is skipped only if a
 // registration was recorded and the endpoint now has another one. Warnings about skipped endpoints are
 // in the error, or else in the Message of the final result.

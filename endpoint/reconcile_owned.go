@@ -85,7 +85,7 @@ func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 		neverShown := o.Interface == "" && o.Registration == "" && !o.Cleanup
 		switch {
 		case !neverShown || o.Spec.key() != r.spec.key() || r.azureRead.IsZero():
-		case e.ProvisioningState != "" && len(e.fromSpec(o.Spec)) == 0:
+		case e.mayBe(o.Spec):
 			o.Interface, o.Missing = lastSegment(e.NetworkInterfaceID), time.Time{}
 		default:
 			if o.Missing = cmp.Or(o.Missing, r.azureRead); r.azureRead.Sub(o.Missing) >= r.client.confirmAfter() {

@@ -37,6 +37,9 @@ func (r *run) reconcile(ctx context.Context, last reconcileState, stateless bool
 	unread.Memory, unread.Spec = r.memory, r.spec.fingerprint()
 	if err := r.heed(ctx, func(ctx context.Context) error { return r.resume(ctx, last.Result) }); err != nil {
 		if !r.postpones(ctx, err, trouble) {
+			if !r.goal.removes && !r.azureRead.IsZero() { // the preflight has failed, but the endpoint was read
+				last.Owned = r.resolveCreations(last.Owned)
+			}
 			return last, r.withLeftovers(err)
 		}
 		return r.postpone(unread, trouble, err, stateless)

@@ -1,0 +1,143 @@
+package regression
+
+import (
+	"errors"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// failOneCreation takes steps until Azure has answered a creation with a server error and no effect.
+func (w testbed) failOneCreation(fleet *endpoint.Fleet) {
+	w.t.Helper()
+	failed := false
+	client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		if r.Method != http.MethodPut {
+			return w.Simulator.Do(r)
+		}
+		failed = true
+		return answer(r, http.StatusServiceUnavailable, `{"error":{"code":"ServiceUnavailable","message":"try again"}}`)
+	})
+	for next := stepOnce(w.t, client, fleet); !failed; next = stepOnce(w.t, client, fleet) {
+		if next.IsZero() {
+			w.t.Fatal("the fleet sends no creation")
+		}
+		time.Sleep(time.Until(next))
+	}
+}
+
+// seeNoEndpointForHours lets a fleet check its member every hour while a policy denies its creations.
+func (w testbed) seeNoEndpointForHours(fleet *endpoint.Fleet) {
+	w.t.Helper()
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "RequestDisallowedByPolicy", Times: -1}))
+	for range 3 {
+		fleet.LookNow()
+		finishSaved(w.t, w.Client, fleet)
+		if m := fleet.Members()[0]; m.Err == nil || m.Endpoint.ProvisioningState != "" {
+			w.t.Fatalf("the member has the state %q and the error %v, want no endpoint and an error", m.Endpoint.ProvisioningState, m.Err)
+		}
+		time.Sleep(time.Hour)
+	}
+	w.Simulator.ClearFaults()
+}
+
+// wantRemoveToSpare lets a member reject a neighbor's endpoint, and then removes the member.
+func (w testbed) wantRemoveToSpare(fleet *endpoint.Fleet, theirs endpoint.EndpointSnapshot) {
+	w.t.Helper()
+	fleet.LookNow()
+	finishSaved(w.t, w.Client, fleet)
+	if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
+		w.t.Fatalf("the error is %v, want ErrMismatch", err)
+	}
+	fleet.Remove(theirs.ID)
+	if finishSaved(w.t, w.Client, fleet); !w.works(theirs) {
+		w.t.Error("Remove deleted a neighbor's working endpoint, although the member never had an endpoint")
+	}
+}
+
+// During one Azure outage, creations in two subnets get a server error. The fleet then sees for hours that
+// neither had an effect. A neighbor later uses the name in one of these subnets, and Remove spares it.
+func TestRemoveSparesANeighborAfterTwoCreationsWithoutEffect(t *testing.T) {
+	t.Parallel()
+	for name, third := range map[string]bool{"first subnet": false, "second subnet": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			second, theirs := w.Spec, w.Spec
+			second.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
+			fleet := fleetOf(t, w.Spec)
+			w.failOneCreation(fleet)
+			check(t, fleet.Set(second))
+			w.failOneCreation(fleet)
+			if third {
+				last := w.Spec
+				last.SubnetID, theirs = w.subnet(simulator.VirtualNetwork{Name: "third", AddressPrefix: "10.9.0.0/16"}), second
+				check(t, fleet.Set(last))
+			}
+			w.seeNoEndpointForHours(fleet)
+			w.wantRemoveToSpare(fleet, w.connect(theirs))
+		})
+	}
+}
+
+// A creation gets a server error, and the fleet sees for hours that it had no effect. A neighbor then uses
+// the name in that subnet, and the member gets another subnet. Remove spares the neighbor's endpoint.
+func TestRemoveSparesANeighborAfterAnAbsenceConfirmedUnderTheSameSpec(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, changed := fleetOf(t, w.Spec), w.Spec
+		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
+		w.failOneCreation(fleet)
+		w.seeNoEndpointForHours(fleet)
+		theirs := w.connect(w.Spec)
+		check(t, fleet.Set(changed))
+		w.wantRemoveToSpare(fleet, theirs)
+	})
+}
+
+// A creation with a custom interface name gets a server error. The member gets another subnet, and sees for
+// hours that there is no endpoint. Remove spares a neighbor that follows the same naming convention.
+func TestRemoveSparesANeighborAfterAFailedCreationWithACustomInterface(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.CustomNetworkInterfaceName = spec.EndpointID.Name + "-nic"
+		fleet, changed := fleetOf(t, spec), spec
+		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
+		w.failOneCreation(fleet)
+		check(t, fleet.Set(changed))
+		w.seeNoEndpointForHours(fleet)
+		w.wantRemoveToSpare(fleet, w.connect(spec))
+	})
+}
+
+// A creation gets a server error and has no effect. Reconcile sees for hours that there is no endpoint, but
+// fails because the new subnet is in another region. The finalizer spares a neighbor in the first subnet.
+func TestFinalizerSparesANeighborAfterReadsThatEndedWithAnError(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.activeService(w.Spec)
+		w.refuseCreations()
+		_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionConfirm)
+		w.Simulator.ClearFaults()
+		changed := w.Spec
+		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "west", AddressPrefix: "10.9.0.0/16", Location: "westus2"})
+		for range 3 {
+			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state)
+			time.Sleep(time.Hour)
+		}
+		theirs := w.connect(w.Spec)
+		if _, err := w.finalized(changed, state); !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
+		if !w.works(theirs) {
+			t.Error("the finalizer deleted a neighbor's working endpoint, although the object never had an endpoint")
+		}
+	})
+}
