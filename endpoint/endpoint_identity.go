@@ -17,7 +17,9 @@ type identity struct {
 	service      string               // the target of that private endpoint
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
-	unconfirmed  bool // the client had just deleted it, and no repeated reads have shown that it still exists
+	// active is the registration that the last complete read showed as ACTIVE. It is "" if the client had
+	// just deleted the endpoint, until repeated reads show that it still exists.
+	active string
 }
 
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
@@ -34,7 +36,9 @@ func (e *Endpoint) identify() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.known = e.known.after(e.snapshot)
-	e.known.unconfirmed = false
+	if e.known.active = ""; e.snapshot.Connection.Status == StatusActive {
+		e.known.active = e.snapshot.Connection.ID
+	}
 }
 
 // doubtIfDeleted notes that a read, which started at the given time, shows what the client has just deleted.
@@ -43,7 +47,7 @@ func (e *Endpoint) doubtIfDeleted(start time.Time) {
 	defer e.mu.Unlock()
 	seen, nic := &e.service.client.seen, e.snapshot.NetworkInterfaceID
 	if seen.isRetired(e.snapshot.Connection.ID, start) || uniqueInterface(nic) && seen.isRetired(nic, start) {
-		e.known.unconfirmed = true
+		e.known.active = ""
 	}
 }
 
@@ -64,22 +68,19 @@ func (e *Endpoint) identified() (EndpointSnapshot, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	known, read := e.known, e.snapshot
-	fault := &Error{Op: opCheckEndpoint, Origin: OriginTiDBCloud, Resource: read.ID.String(), Err: CodeNotReady}
-	switch {
-	case len(read.fromSpec(Spec{SubnetID: known.subnet})) > 0:
+	switch v := judge(Spec{SubnetID: known.subnet}, service, read, pairing{}); {
+	case len(v.ofSpec) > 0:
 		return read, known.inOtherSubnet(read)
-	case read.Connection.Status != StatusActive:
-		return read, nil
-	case service.identified() && read.ServiceID != "" && !targets(read.ServiceID, read.ConnectionStatus, service, true):
+	case !v.ready:
+	case service.identified() && !v.targets:
 		return read, nameReused(read, "connects to "+read.ServiceID+", not "+service.ResourceID)
-	case known.unconfirmed:
-		fault.Found = "the endpoint or its registration was just deleted, so the last read may be stale"
-	case known.registration != read.Connection.ID:
-		fault.Found = "the endpoint has another registration, and the call that read it did not finish"
-	default:
-		return read, nil
+	case known.active != read.Connection.ID:
+		return read, advise(&Error{
+			Op: opCheckEndpoint, Origin: OriginTiDBCloud, Resource: read.ID.String(), Err: CodeNotReady,
+			Found: "the last read is not reliable, because its call failed or the endpoint had just been deleted",
+		}, "confirm that the endpoint is Active[ with {Endpoint.WaitUntilActive}], then try again")
 	}
-	return read, advise(fault, "confirm that the endpoint is Active[ with {Endpoint.WaitUntilActive}], then try again")
+	return read, nil
 }
 
 func (id identity) inOtherSubnet(e EndpointSnapshot) error {
@@ -96,7 +97,7 @@ func (id identity) restrict(g goal) goal {
 		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || e.Connection.Status == StatusPending)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated
 		switch {
-		case !v.exists, g.registrationOnly && (action != ActionUnregister || own || unused):
+		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
 		case g.removes && now.ServiceGone && id.service != "" && !strings.EqualFold(id.service, e.ServiceID):

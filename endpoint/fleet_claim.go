@@ -136,7 +136,7 @@ func (m *member) expireCreation(e EndpointSnapshot) {
 	case e.mayBe(c.Spec):
 	case c.Other != nil:
 		c.Spec, c.Other = *c.Other, nil
-	case c.Registration == "":
+	case c.Registration == "" || m.specChanged():
 		m.Owned, m.created = c.withoutEndpoint(), m.created && m.createdAt.After(c.Unproven)
 	}
 }
@@ -154,18 +154,18 @@ func (m *member) narrowClaim(e EndpointSnapshot) {
 		}
 		m.expireCreation(e)
 	}
-	c := &m.Owned
-	replaced := !sameShape(m.spec, c.Spec) || !m.mayBeAt(c.Spec.NodeGroup, m.spec.NodeGroup)
-	switch {
-	case c.Group == "" || c.Spec.CustomNetworkInterfaceName != "" || !replaced:
+	switch c := &m.Owned; {
+	case c.Group == "" || c.Spec.CustomNetworkInterfaceName != "" || !m.specChanged():
 	case !e.mayBe(c.Spec):
 		c.Spec.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
-		if c.Spec.CustomNetworkInterfaceName == "" && !c.Unproven.IsZero() {
-			m.Owned = c.withoutEndpoint() // only a registration was ever seen
-		}
 	case !c.Unproven.IsZero():
 		c.Spec.CustomNetworkInterfaceName, c.Unproven = lastSegment(e.NetworkInterfaceID), time.Time{}
 	}
+}
+
+// specChanged reports whether the member's spec asks for another endpoint than its claim describes.
+func (m *member) specChanged() bool {
+	return !sameShape(m.spec, m.Owned.Spec) || !m.mayBeAt(m.Owned.Spec.NodeGroup, m.spec.NodeGroup)
 }
 
 // mayBe reports whether Azure has a private endpoint that does not differ from a spec.

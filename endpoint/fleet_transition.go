@@ -144,7 +144,10 @@ func (f *fleet) afterRemoval(m *member) bool {
 	owned := claim{Former: m.Owned.Former}
 	if m.Cleanup {
 		var cleaned claim
-		if cleaned, owned = m.Owned.toCleanUp(); m.Next != nil && m.situation().verdict(m.spec).targets {
+		cleaned, owned = m.Owned.toCleanUp()
+		c := m.snapshot().Connection
+		reregistered := c.Status.registered() && cleaned.Registration != "" && c.ID != cleaned.Registration
+		if m.Next != nil && m.situation().verdict(m.spec).targets && !reregistered {
 			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
 			return true
 		}

@@ -78,21 +78,22 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 
 // resolveCreations updates the records of creations with an unknown outcome. They have no network
 // interface, and so would match somebody else's endpoint at any later time. It completes a record whose
-// endpoint was read, and drops one whose endpoint has been missing for ConfirmAfter.
+// endpoint was read, and keeps only the registration, if any, of one whose endpoint has been missing for ConfirmAfter.
 func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 	e := r.endpoint.Snapshot()
 	for _, o := range owned {
-		neverShown := o.Interface == "" && o.Registration == "" && !o.Cleanup
+		neverShown := o.Interface == "" && !o.Cleanup
 		switch {
 		case !neverShown || o.Spec.key() != r.spec.key() || r.azureRead.IsZero():
 		case e.mayBe(o.Spec):
 			o.Interface, o.Missing = lastSegment(e.NetworkInterfaceID), time.Time{}
 		default:
-			if o.Missing = cmp.Or(o.Missing, r.azureRead); r.azureRead.Sub(o.Missing) >= r.client.confirmAfter() {
-				continue
-			}
+			o.Missing = cmp.Or(o.Missing, r.azureRead)
+			o.Cleanup = r.azureRead.Sub(o.Missing) >= r.client.confirmAfter()
 		}
-		kept = append(kept, o)
+		if !o.Cleanup || o.Registration != "" || !neverShown {
+			kept = append(kept, o)
+		}
 	}
 	return kept
 }

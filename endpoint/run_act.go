@@ -296,6 +296,7 @@ func (r *run) beginUnregister(ctx context.Context) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.group
 	r.tell(StepDelete, r.endpoint.id.String(), "unregistering", "")
 	r.begin(ActionUnregister)
+	defer r.client.seen.markDeleting(connection.ID)()
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
 	switch {
 	case errors.Is(err, tidbcloud.ErrNotFound), rejected(err) && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication) && !errors.Is(err, ErrPermission):
@@ -343,6 +344,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
+	defer r.client.seen.markDeleting(now.Connection.ID)()
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.id, nil)
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):

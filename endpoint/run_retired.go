@@ -3,6 +3,7 @@ package endpoint
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -66,9 +67,23 @@ func (s *sightings) retire(id string, until time.Time) {
 	s.retired[id] = later(s.retired[id], until)
 }
 
+// markDeleting makes a registration count as retired until the returned function is called. A deletion
+// can take effect long before its response arrives.
+func (s *sightings) markDeleting(id string) (done func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.deleting = append(s.deleting, id)
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		i := slices.Index(s.deleting, id)
+		s.deleting = slices.Delete(s.deleting, i, i+1)
+	}
+}
+
 // isRetired reports whether a read that started at the given time may be older than the deletion.
 func (s *sightings) isRetired(id string, readAt time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.retired[id].After(readAt)
+	return s.retired[id].After(readAt) || id != "" && slices.Contains(s.deleting, id)
 }

@@ -141,3 +141,63 @@ func TestFinalizerSparesANeighborAfterReadsThatEndedWithAnError(t *testing.T) {
 		}
 	})
 }
+
+// A spec finds a leftover registration, and Azure fails every creation. The spec then gets a subnet that
+// does not exist, and hours of reads show no endpoint. A neighbor then connects the name in the first
+// subnet. The finalizer leaves that endpoint alone.
+func TestFinalizerSparesANeighborAfterAFailedCreationOverALeftover(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		w.refuseCreations()
+		state := w.callUntilError((*endpoint.Client).Reconcile, spec, "")
+		w.Simulator.ClearFaults()
+		changed := spec
+		changed.SubnetID.Name = "missing"
+		for range 6 {
+			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state)
+			time.Sleep(time.Hour)
+		}
+		theirs := w.connect(spec)
+		state = w.callUntilError((*endpoint.Client).Reconcile, changed, state)
+		if result, err := w.finalized(changed, state); !w.works(theirs) {
+			t.Errorf("the finalizer has deleted a neighbor's working endpoint, and returns %v, %q", err, result.Message)
+		}
+	})
+}
+
+// A member finds a leftover registration, and Azure fails its creation with a custom network interface
+// name. The spec then gets a subnet that does not exist, and hours of reads show no endpoint. A neighbor
+// then connects the first spec. Remove leaves that endpoint alone.
+func TestRemoveSparesANeighborAfterAFailedCreationOverALeftover(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		spec := w.Spec
+		spec.MaxReplacements, spec.CustomNetworkInterfaceName = 1, "orders-nic"
+		fleet := fleetOf(t, spec)
+		w.refuseCreations()
+		finishSaved(t, w.Client, fleet)
+		w.Simulator.ClearFaults()
+		changed := spec
+		changed.SubnetID.Name = "missing"
+		check(t, fleet.Set(changed))
+		for range 6 {
+			finishSaved(t, w.Client, fleet)
+			time.Sleep(time.Hour)
+			fleet.LookNow()
+		}
+		theirs := w.connect(spec)
+		finishSaved(t, w.Client, fleet)
+		fleet.Remove(spec.ID())
+		if finishSaved(t, w.Client, fleet); !w.works(theirs) {
+			t.Error("Remove has deleted a neighbor's working endpoint")
+		}
+	})
+}

@@ -165,3 +165,48 @@ func TestHandoverDuringAMoveLeavesNoRegistration(t *testing.T) {
 		}
 	})
 }
+
+// A ready member's endpoint is deleted in Azure, and the member moves to another cluster. Release keeps
+// the member after every step until the registration at the first cluster is being deleted.
+func TestReleaseKeepsAMovingMemberAfterEveryStep(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, moved := w.readyThenDeletedInAzure()
+		old := w.Simulator.Snapshot().Connections[0].ID
+		check(t, fleet.Set(moved))
+		for n := 1; ; n++ {
+			next := stepOnce(t, w.Client, fleet)
+			if w.stateOf(old) != "ACTIVE" {
+				return
+			}
+			if fleet.Release(moved.ID()) > 0 {
+				t.Fatalf("Release drops the member after step %d, and %s remain", n, w.remains())
+			}
+			if next.IsZero() {
+				t.Fatal("the fleet has stopped too early")
+			}
+			time.Sleep(time.Until(next))
+		}
+	})
+}
+
+// A member moves to another cluster, where its endpoint has already been re-created. Release keeps the
+// member while it confirms the deletion of its registration at the first cluster.
+func TestReleaseKeepsAMemberThatCleansUpBehindARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		old := w.Simulator.Snapshot().Connections[0].ID
+		moved, _ := w.moveToAnotherCluster(fleet)
+		w.stepUntil(fleet, func() bool {
+			m := fleet.Members()[0]
+			return m.Removing && m.Action == endpoint.ActionConfirm
+		})
+		if fleet.Release(moved.ID()) > 0 {
+			t.Errorf("Release drops the member, and its registration at the first cluster is %s", w.stateOf(old))
+		}
+	})
+}

@@ -185,3 +185,41 @@ func TestNoConnectionStringForADeletedEndpointWhoseRegistrationWasNotListed(t *t
 		}
 	})
 }
+
+// An Endpoint was last seen Pending. Its client deletes the private endpoint, but not the registration. An
+// hour later, a call reads TiDB Cloud and fails in Azure. That half of a read must not make the deleted
+// endpoint ready.
+func TestNoConnectionStringLongAfterADisconnectAndHalfARead(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Refresh", "WaitUntilActive"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.register(w.Spec, w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress)
+			time.Sleep(2 * time.Minute)
+			ep := w.handle(w.Client)
+			if _, err := ep.ConnectionString(endpoint.FormatGoDriver, nil); !errors.Is(err, endpoint.CodeNotReady) {
+				t.Fatalf("got %v, want an endpoint that is not ready yet", err)
+			}
+			time.Sleep(time.Hour)
+			w.refuseUnregistrations()
+			if err := w.Client.Disconnect(t.Context(), w.Spec, nil); err == nil || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+				t.Fatalf("got %v, want an error after the private endpoint was deleted", err)
+			}
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Hour}))
+			var err error
+			if name == "Refresh" {
+				err = ep.Refresh(t.Context(), nil)
+			} else {
+				err = ep.WaitUntilActive(t.Context(), nil)
+			}
+			if !errors.Is(err, endpoint.ErrTemporary) {
+				t.Fatal("the call does not report the outage:", err)
+			}
+			_, err = ep.ConnectionString(endpoint.FormatGoDriver, nil)
+			if wantNilOr(t, err, endpoint.CodeNotReady); err == nil {
+				t.Error("the endpoint that the client has deleted has a connection string")
+			}
+		})
+	}
+}

@@ -2,6 +2,9 @@ package regression
 
 import (
 	"errors"
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -149,4 +152,68 @@ func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
 			t.Errorf("the error is %v and %s remain, want ErrMismatch and the other team's endpoint", err, w.remains())
 		}
 	})
+}
+
+// TiDB Cloud throttles a registration for minutes. In that time the endpoint is deleted, and three minutes
+// later another team creates one with the same name in another subnet. The first team's Endpoint must not
+// take the registration of that endpoint for its own, so Unregister must spare the working connection.
+func TestUnregisterAfterAThrottledAcceptSparesANeighbor(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"the retry registers it", "the neighbor registers it"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			theirs := w.Spec
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+			w.createInAzure(w.Spec, w.ServiceID)
+			until := time.Now().Add(5 * time.Minute)
+			ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
+					return tooMany(r, "55")
+				}
+				return w.Simulator.Do(r)
+			}))
+			accepted := make(chan error, 1)
+			go func() { accepted <- ep.Accept(t.Context(), nil) }()
+			time.Sleep(time.Second)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(3 * time.Minute)
+			created := w.createInAzure(theirs, w.ServiceID)
+			if name == "the neighbor registers it" {
+				w.register(theirs, created.PrivateIPAddress)
+			}
+			wantNilOr(t, <-accepted, endpoint.ErrMismatch)
+			seen := w.connect(theirs)
+			err := ep.Unregister(t.Context(), nil)
+			if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+				t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+			}
+		})
+	}
+}
+
+// An endpoint is registered again and deleted in Azure after its Endpoint was unregistered. A second Unregister
+// sees the new registration, and then reads a replica that is older than it. It must not report success
+// while the registration remains.
+func TestUnregisterRemembersARegistrationThatItHasSeen(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		bubble(t, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Seed: seed + 1, ReadLag: simulator.ReadLag{TiDBCloud: 110 * time.Second}})
+			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+			check(t, err)
+			check(t, ep.Unregister(t.Context(), nil))
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			w.connectByHand(w.Spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			done := make(chan error, 1)
+			go func() { done <- ep.Unregister(t.Context(), nil) }()
+			time.Sleep(time.Second)
+			status := ep.Snapshot().Connection.Status
+			check(t, <-done)
+			if time.Sleep(time.Hour); !status.Acceptable() && w.registrations() > 0 {
+				t.Errorf("Unregister has seen the registration as %s and succeeds, but this remains: %s", status, w.remains())
+			}
+		})
+	}
 }

@@ -196,3 +196,35 @@ func TestThrottledTagUpdateDoesNotReviveADeletedRegistration(t *testing.T) {
 		}
 	})
 }
+
+// Azure deletes a private endpoint for Disconnect, but its response is slow and its reads lag. Another
+// goroutine checks the endpoint with the same client, which must not report the deleted endpoint as ready.
+func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"Connect", "WaitUntilActive"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: time.Minute, Steady: true}})
+			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+			check(t, err)
+			time.Sleep(time.Hour)
+			seen := ep.Snapshot()
+			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindDelayReply, Delay: 45 * time.Second}))
+			done := make(chan error, 1)
+			go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+			time.Sleep(30 * time.Second)
+			if len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+				t.Fatal("the private endpoint has not been deleted")
+			}
+			if name == "Connect" {
+				ep, err = w.Client.Connect(t.Context(), w.Spec, nil)
+			} else {
+				err = ep.WaitUntilActive(t.Context(), nil)
+			}
+			wantNilOr(t, err, endpoint.ErrUnusable, endpoint.CodeNotReady)
+			if err == nil && ep.Snapshot().Connection.ID == seen.Connection.ID {
+				t.Error("the endpoint that the client has deleted is reported as ready")
+			}
+			wantNilOr(t, <-done, endpoint.CodeChangeNotApplied)
+		})
+	}
+}
