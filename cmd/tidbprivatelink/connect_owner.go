@@ -8,7 +8,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
-	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 )
 
 // setsOwner reports whether the user has passed an ownership tag.
@@ -16,24 +15,10 @@ func setsOwner(spec endpoint.Spec) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(spec.Tags)), ownertag.Reserved)
 }
 
-// withOwner adds the ownership tags of an existing endpoint to a spec that may replace it, so that the
-// replacement stays in its fleet. Ownership tags in the spec take precedence.
-func (s *session) withOwner(ctx context.Context, spec endpoint.Spec) (endpoint.Spec, error) {
-	if spec.MaxReplacements <= 0 || setsOwner(spec) {
-		return spec, nil
-	}
-	m := prune.Fleet{Client: s.client, Azure: s.azure, TiDB: s.tidb}.Members(ctx, []endpoint.Spec{spec})[0]
-	return m.Spec, m.Err
-}
-
 // connectInFleet connects an endpoint without taking it out of the fleet that owns it.
 func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endpoint.Endpoint, error) {
 	if !setsOwner(spec) {
 		ctx = ownertag.NewContext(ctx, "")
-	}
-	spec, err := s.withOwner(ctx, spec)
-	if err != nil {
-		return nil, err
 	}
 	ctx, replaced := ownertag.WithReplaced(ctx)
 	ep, err := s.client.Connect(ctx, spec, nil)

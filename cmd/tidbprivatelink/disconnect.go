@@ -108,7 +108,7 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 	}()
 	spec, shownAbsent := found.spec, false
 	if spec.EndpointID.Name == "" {
-		d = disconnectDocument(disconnectView{Disconnected: !found.inDoubt}, text)
+		d = disconnectDocument(disconnectView{Disconnected: !found.inDoubt}, text, false)
 		if d.names = nil; dryRun {
 			d.data, d.cells = viewPlan(endpoint.Plan{Service: endpoint.ServiceSnapshot{NodeGroup: spec.NodeGroup}}), nil
 		}
@@ -140,10 +140,10 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
-	if !deleted || !found.inAzure {
+	if !s.progress.unregistered || !found.inAzure { // the registration or the endpoint may be elsewhere
 		found.leftovers = s.searchAgain(ctx, found, nameAlone(text))
 	}
-	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id), nil
+	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id, s.progress.sawDeletion), nil
 }
 
 // confirmInstance prompts for a deletion, and returns an error if the private endpoint is re-created
@@ -176,9 +176,10 @@ func pinned(spec endpoint.Spec, shown endpoint.EndpointSnapshot) (_ endpoint.Spe
 	return spec, true
 }
 
-func disconnectDocument(view disconnectView, subject string) *document {
+// disconnectDocument returns the result. A run that resumes a deletion may only have to wait for it.
+func disconnectDocument(view disconnectView, subject string, sawDeletion bool) *document {
 	word, cell := "disconnected", "disconnected"
-	if !view.Deleted {
+	if !view.Disconnected || !sawDeletion {
 		word, cell = "nothing to delete for", "there was nothing to delete of" // scripts may match the TSV value
 	}
 	return &document{data: view, table: func(w io.Writer) { fmt.Fprintln(w, word, failure.Plain(subject)) }, cells: [][]string{{cell, subject}}, names: []string{view.ID}}

@@ -86,6 +86,9 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	case len(candidates) > 1:
 		return d, ambiguous(id.Name, candidates)
 	case len(candidates) == 1:
+		if err := s.checkSearched(id, candidates[0], found.azureErr); err != nil {
+			return d, err
+		}
 		if d.spec, err = n.spec(s.defaults, w, candidates[0]); err != nil {
 			return d, err
 		}
@@ -93,6 +96,19 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, true)
 	return d, ctx.Err()
+}
+
+// checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.
+// A denied list is only a warning, because a narrow role can delete an endpoint without it.
+func (s *session) checkSearched(id privatelink.PrivateEndpointID, candidate string, listErr error) error {
+	switch {
+	case listErr == nil || errors.Is(listErr, endpoint.ErrNotFound):
+		return nil
+	case errors.Is(listErr, endpoint.ErrPermission):
+		s.warn(fmt.Sprintf("selected %s, but your credential cannot list subscription %s, which may have another endpoint named %s; to select an endpoint unambiguously, pass its resource ID", candidate, id.SubscriptionID, id.Name))
+		return nil
+	}
+	return fmt.Errorf("check that only one endpoint is named %q (to skip this search, pass the endpoint's resource ID): %w", id.Name, listErr)
 }
 
 // candidates returns the cluster's endpoints in the selected scope. If there are none, it returns an

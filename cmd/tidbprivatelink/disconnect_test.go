@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -473,6 +474,54 @@ func TestDisconnectKeepsARecreatedEndpointWithACustomInterfaceName(t *testing.T)
 		f.check(meanwhile)
 		if f.refusal(err); len(f.inAzure("orders")) == 0 {
 			t.Error("the command deleted an endpoint that the prompt did not show")
+		}
+	})
+}
+
+// The user's endpoint has lost its registration, and another team has a working endpoint with the same
+// name in another subscription. Disconnect rejects the name as ambiguous. It must not select the other
+// team's endpoint when an outage keeps it from listing the user's subscription.
+func TestDisconnectByNameDoesNotResolveAnAmbiguityDuringAnOutage(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: f.sim.AddSubscription(simulator.AzureRoleOwner), AddressPrefix: "10.9.0.0/16"})
+		theirs, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: subnet})
+		f.check(err)
+		spec, err := names{}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		mine, err := f.s.client.Connect(t.Context(), spec, nil)
+		f.check(err)
+		f.check(mine.Unregister(t.Context(), nil))
+		time.Sleep(time.Hour)
+		f.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+		if _, err := f.disconnect(names{}, "orders"); exitOf(err) != exitUsage {
+			t.Fatalf("got %v, want an error about the ambiguous name", err)
+		}
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: "/subscriptions/" + f.s.defaults.subscription + "/providers/Microsoft.Network/privateEndpoints",
+			Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 5 * time.Minute,
+		}))
+		warnings, err := f.disconnect(names{}, "orders")
+		if !errors.Is(err, endpoint.ErrTemporary) {
+			f.refusal(err)
+		}
+		if !slices.Contains(f.inAzure("orders"), theirs) {
+			t.Errorf("the other team's endpoint was deleted, and Azure now has %q; the error is %v and the warnings are %q", f.inAzure("orders"), err, warnings)
+		}
+	})
+}
+
+func TestDisconnectByNameWarnsIfItMayNotRuleOutAnAmbiguity(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		f.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: f.s.defaults.subscription + "/providers/Microsoft.Network/privateEndpoints", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1,
+		}))
+		var warnings []string
+		f.s.warn = func(text string) { warnings = append(warnings, text) }
+		_, err := f.disconnect(names{}, "orders")
+		if f.check(err); len(warnings) != 1 || len(f.inAzure("orders")) > 0 {
+			t.Errorf("got warnings %q and endpoints %q, want a deletion with one warning", warnings, f.inAzure("orders"))
 		}
 	})
 }

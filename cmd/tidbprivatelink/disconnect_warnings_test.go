@@ -140,7 +140,7 @@ func TestDisconnectWarnsIfOtherResourceGroupsCannotBeListed(t *testing.T) {
 					t.Fatalf("got %v, want a failure after the registration was deleted", err)
 				}
 				f.check(f.sim.RemoveLock(lock))
-				f.s.progress.deleted = false // a new command starts
+				f.s.progress.deleted, f.s.progress.unregistered = false, false // a new command starts
 				f.check(f.sim.InjectFault(simulator.Fault{
 					Method: http.MethodGet, Path: f.s.defaults.subscription + "/providers/Microsoft.Network/privateEndpoints", Kind: simulator.FaultKindRefuse, Status: status, Times: -1,
 				}))
@@ -209,6 +209,32 @@ func TestDisconnectPrintsEachWarningOnceAndInTime(t *testing.T) {
 				before, after, _ := strings.Cut(log.String(), "Delete it?")
 				if strings.Count(before, working) != 1 || strings.Contains(after, working) {
 					t.Errorf("want one warning about %s before any prompt:\n%s", working, log)
+				}
+			})
+		})
+	}
+}
+
+// An endpoint of a second node group is deleted in Azure only. The user runs disconnect without
+// --node-group while Azure still returns the endpoint. The command must fail or warn about the
+// registration, as it does once Azure no longer returns the endpoint.
+func TestDisconnectReportsARegistrationAtAnotherNodeGroupWhileTheEndpointDisappears(t *testing.T) {
+	for when, lag := range map[string]time.Duration{"during the deletion": 0, "after the deletion, with stale reads": time.Minute} {
+		t.Run(when, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{nodeGroup: f.secondNodeGroup()}, "orders")
+				f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: lag, Steady: true}))
+				time.Sleep(5 * time.Minute)
+				_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("orders"), nil)
+				f.check(err)
+				time.Sleep(lag / 2)
+				second := f.another()
+				warnings, err := second.disconnect(names{}, "orders")
+				if f.refusal(err); second.s.progress.deleted {
+					t.Error("the command reports someone else's deletion as its own")
+				}
+				if time.Sleep(time.Hour); err == nil && len(warnings) == 0 && f.hasRegistration("orders") {
+					t.Error("disconnect succeeded without a warning, but the registration remains")
 				}
 			})
 		})

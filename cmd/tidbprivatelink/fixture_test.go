@@ -65,3 +65,27 @@ func (f *fixture) hasRegistration(name string) bool {
 	}
 	return false
 }
+
+// another returns a fixture with its own clients for the same simulator, as a second process has.
+func (f *fixture) another() *fixture {
+	f.t.Helper()
+	m, _, _ := machineFor(nil, "")
+	a := &app{machine: m, quiet: true}
+	s, err := a.connectTo(worldParts(f.sim, a.clock, nil))
+	f.check(err)
+	return &fixture{t: f.t, sim: f.sim, s: s}
+}
+
+// awaitDeleting waits until Azure has started to delete a private endpoint.
+func (f *fixture) awaitDeleting(id string) {
+	f.t.Helper()
+	for range 600 {
+		for _, e := range f.sim.Snapshot().PrivateEndpoints {
+			if e.ID == id && e.ProvisioningState == "Deleting" {
+				return
+			}
+		}
+		time.Sleep(time.Second)
+	}
+	f.t.Fatalf("Azure did not start to delete %s", id)
+}

@@ -19,9 +19,12 @@ func (r *fleetRun) warnOfOtherFleets() {
 			byFleet[m.OtherFleet] = append(byFleet[m.OtherFleet], m.Spec.EndpointID.Name)
 		}
 	}
+	remedy := fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", ownertag.Fleet, r.file.Name)
+	if r.file.Name == "" {
+		remedy = fmt.Sprintf("to release an endpoint, remove its %s and %s tags in Azure", ownertag.Fleet, ownertag.Cluster)
+	}
 	for _, other := range slices.Sorted(maps.Keys(byFleet)) {
-		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other),
-			fmt.Sprintf("to transfer an endpoint, set its %s tag to %q in Azure", ownertag.Fleet, r.file.Name))
+		r.warn(byFleet[other], fmt.Sprintf("created by fleet %q and can still be deleted if you use --prune or --delete with that fleet's file", other), remedy)
 	}
 }
 

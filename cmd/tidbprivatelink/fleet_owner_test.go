@@ -360,3 +360,74 @@ func (f *fixture) failCreation(name string) {
 		Method: http.MethodPut, Path: "privateEndpoints/" + name, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1,
 	}))
 }
+
+// applyWithoutPruning does what "fleet" does without flags, and returns its warnings.
+func (f *fixture) applyWithoutPruning(text string) (warnings []string) {
+	f.t.Helper()
+	file, err := parseFleet(strings.NewReader(text))
+	f.check(err)
+	r, err := (&app{}).newFleetRun(f.t.Context(), f.s, file, fleetOptions{})
+	f.check(err)
+	d, err := r.apply(f.t.Context())
+	f.check(err)
+	return d.warnings
+}
+
+// A fleet prunes an endpoint. While Azure is deleting it, another team asks for an endpoint with that
+// name and subnet, and allows replacements. The team's command replaces nothing, so its new endpoint
+// must not join the fleet, whose next pruning would delete it.
+func TestEndpointCreatedAfterPruningDoesNotInheritAnOwner(t *testing.T) {
+	for way, create := range map[string]func(*fixture) []string{
+		"connect": func(f *fixture) (warnings []string) {
+			f.s.warn = func(text string) { warnings = append(warnings, text) }
+			spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, "b")
+			f.check(err)
+			_, err = f.s.connectInFleet(f.t.Context(), spec)
+			f.check(err)
+			return warnings
+		},
+		"unnamed fleet": func(f *fixture) []string {
+			return f.applyWithoutPruning("endpoints: [{endpoint: b, maxReplacements: 1}]")
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a", "b"))
+				id, pruning, pruned := f.onlyID("b"), f.planFleet(shop("a")), make(chan error, 1)
+				theirs := f.another()
+				go func() {
+					_, err := pruning.apply(t.Context())
+					pruned <- err
+				}()
+				f.awaitDeleting(id.String())
+				warnings := create(theirs)
+				f.refusal(<-pruned)
+				time.Sleep(time.Hour)
+				f.onlyID("b")
+				f.applyFleet(shop("a"))
+				if len(f.inAzure("b")) == 0 {
+					t.Errorf("the fleet pruned an endpoint that it did not create; its creator got the warnings %q", warnings)
+				}
+			})
+		})
+	}
+}
+
+// The plan of a replacement shows the ownership tags that it keeps, and an unnamed fleet warns of the owner.
+func TestReplacingAnotherFleetsEndpointShowsItsOwner(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("b"))
+		f.check(f.sim.RejectConnection(f.onlyID("b").String(), "by mistake"))
+		time.Sleep(time.Hour)
+		spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, "b")
+		f.check(err)
+		d, err := f.s.planConnect(t.Context(), spec)
+		if !errors.Is(err, errPending) || !ownertag.Owns("shop", d.data.(detailedPlanView).Target.Tags) {
+			t.Errorf("got %+v and %v, want a plan with the ownership tags", d, err)
+		}
+		if warnings := f.applyWithoutPruning("endpoints: [{endpoint: b, maxReplacements: 1}]"); len(warnings) != 1 || !strings.Contains(warnings[0], `fleet "shop"`) {
+			t.Errorf("got warnings %q, want one about the other fleet", warnings)
+		}
+		f.wantOwner("b", "shop")
+	})
+}

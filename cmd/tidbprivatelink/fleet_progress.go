@@ -15,6 +15,8 @@ type tally struct {
 	otherTags           []string // names of the endpoints whose tags differ from their spec
 	// created and deleted contain the lowercase IDs of the endpoints for which the step has started.
 	created, deleted map[string]bool
+	// changed contains the lowercase IDs of the endpoints of which a part may be gone.
+	changed map[string]bool
 }
 
 func (t tally) String() string {
@@ -32,7 +34,7 @@ const tallyTime = time.Minute
 func (p *progress) count(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total, goal: goal, created: map[string]bool{}, deleted: map[string]bool{}}
+	p.fleet = &tally{total: total, goal: goal, created: map[string]bool{}, deleted: map[string]bool{}, changed: map[string]bool{}}
 	if !p.quiet {
 		p.spin()
 	}
@@ -59,7 +61,11 @@ func (p *progress) countEvent(e endpoint.Event) {
 	case e.Step == endpoint.StepCreate && e.State == "creating":
 		p.fleet.created[strings.ToLower(e.Resource)] = true
 	case e.Step == endpoint.StepDelete:
-		p.fleet.deleted[strings.ToLower(e.Resource)] = true
+		id := strings.ToLower(e.Resource)
+		p.fleet.deleted[id] = true
+		if e.State != "deleting" { // Azure can still reject that request, so deletionRecorder decides
+			p.fleet.changed[id] = true
+		}
 	}
 }
 

@@ -84,6 +84,9 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		}
 		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure or could not be read, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
 	}
+	if denied := r.deletions.Denied; len(denied) > 0 {
+		r.warnings = append(r.warnings, "--all-clusters skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: "+r.session.words.failure(denied[0]).Error)
+	}
 	if unsearched := r.deletions.Unsearched; len(unsearched) > 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in %s (%s); if the fleet has endpoints there, they are found only if you can read them",
 			counted(len(unsearched), "subscription"), strings.Join(unsearched, ", ")))
@@ -207,7 +210,8 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 			r.warnings = append(r.warnings, view.String())
 		}
 		// A deletion that has not begun may not have passed the check of the tags, which disconnect skips.
-		if err != nil && !errors.Is(err, endpoint.ErrMismatch) && r.session.progress.fleet.deleted[strings.ToLower(view.ID)] {
+		tally, key := r.session.progress.fleet, strings.ToLower(view.ID)
+		if err != nil && !errors.Is(err, endpoint.ErrMismatch) && (tally.changed[key] || interrupted && tally.deleted[key]) {
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
 			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}

@@ -567,3 +567,37 @@ func TestFleetWarnsOnceBeforeThePrompt(t *testing.T) {
 		f.wantEndpoints("a", "theirs")
 	})
 }
+
+// A lock keeps a working endpoint intact, but a rejected endpoint has lost its registration by then.
+func TestPruningWarnsOfAnUnfinishedDeletionOnlyAfterAChange(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "working", "rejected"))
+		f.check(f.sim.RejectConnection(f.onlyID("rejected").String(), "retired"))
+		for _, name := range []string{"working", "rejected"} {
+			_, err := f.sim.AddLock(f.onlyID(name).String(), simulator.LockLevelCanNotDelete)
+			f.check(err)
+		}
+		time.Sleep(time.Hour)
+		d, err := f.planFleet(shop("a")).apply(t.Context())
+		if err == nil || len(d.warnings) != 1 || !strings.Contains(d.warnings[0], "the deletion of rejected did not finish") {
+			t.Errorf("got %v and warnings %q, want a failure and one warning about the rejected endpoint", err, d.warnings)
+		}
+	})
+}
+
+func TestDeleteAtAllClustersWarnsOfDeniedProjects(t *testing.T) {
+	for denied, path := range map[string]string{"list": "/v1beta1/projects", "project": "privateEndpointConnections"} {
+		t.Run(denied, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.check(f.sim.InjectFault(simulator.Fault{Path: path, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1}))
+				file, err := parseFleet(strings.NewReader("name: shop\nendpoints: []"))
+				f.check(err)
+				f.s.defaults.cluster = ""
+				r, err := (&app{}).newFleetRun(t.Context(), f.s, file, fleetOptions{delete: true, allClusters: true, yes: true, changed: func(string) bool { return false }})
+				if f.check(err); len(r.warnings) != 1 || !strings.Contains(r.warnings[0], "skipped the projects") {
+					t.Errorf("%s: got warnings %q, want one about the projects", path, r.warnings)
+				}
+			})
+		})
+	}
+}

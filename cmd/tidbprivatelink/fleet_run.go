@@ -51,8 +51,8 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 			return nil, err
 		}
 		r.members = r.owner.Members(ctx, specs)
-		r.warnOfOtherFleets()
 	}
+	r.warnOfOtherFleets()
 	if o.deletes() {
 		if err := r.planDeletions(ctx, specs); err != nil {
 			return nil, err

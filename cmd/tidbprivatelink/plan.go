@@ -43,10 +43,6 @@ type detailedPlanView struct {
 
 // planConnect returns what to print for the plan of connect.
 func (s *session) planConnect(ctx context.Context, spec endpoint.Spec) (*document, error) {
-	spec, err := s.withOwner(ctx, spec)
-	if err != nil {
-		return nil, err
-	}
 	p, err := s.client.Plan(ctx, spec, nil)
 	if err != nil {
 		return nil, err

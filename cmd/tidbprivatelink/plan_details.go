@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -33,6 +34,11 @@ func (s *session) target(ctx context.Context, spec endpoint.Spec, p endpoint.Pla
 		SubnetID: cmp.Or(spec.SubnetID, e.SubnetID).String(), PrivateIPAddress: spec.PrivateIPAddress, Tags: map[string]string{},
 	}
 	if slices.Contains(p.Actions, endpoint.ActionCreateEndpoint) {
+		if slices.Contains(p.Actions, endpoint.ActionDeleteEndpoint) && !setsOwner(spec) { // a replacement keeps its owner
+			azure, _ := s.completed(ctx, spec.EndpointID, privatelink.PrivateEndpoint{}, false)
+			maps.Copy(view.Tags, azure.Tags)
+			maps.DeleteFunc(view.Tags, func(name, _ string) bool { return !ownertag.Reserved(name) })
+		}
 		maps.Copy(view.Tags, spec.Tags)
 		return view
 	}

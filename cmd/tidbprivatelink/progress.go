@@ -23,8 +23,11 @@ type progress struct {
 	color bool
 	named bool   // there is more than one endpoint
 	fleet *tally // nil for single endpoints
-	// deleted: something was deleted. For when no event can follow any more.
-	deleted bool
+	// deleted means that the command has deleted something, and unregistered that this includes a
+	// registration. Read them only when no request is in progress.
+	deleted, unregistered bool
+	// sawDeletion means that a deletion was in progress, whoever started it.
+	sawDeletion bool
 	// otherTags describes how the tags in Azure differ from the spec, if they were left alone.
 	otherTags string
 	start     time.Time
@@ -42,14 +45,14 @@ func (a *app) newProgress(now func() time.Time) *progress {
 
 // event is for endpoint.ClientOptions.Progress.
 func (p *progress) event(e endpoint.Event) {
-	if e.Step == endpoint.StepDelete {
-		p.mu.Lock()
-		p.deleted = true
-		p.mu.Unlock()
-	}
 	if p.fleet != nil {
 		p.countEvent(e)
 		return
+	}
+	if e.Step == endpoint.StepDelete {
+		p.mu.Lock()
+		p.sawDeletion = true
+		p.mu.Unlock()
 	}
 	if e.Step == endpoint.StepTags && e.Message != "" && !p.named {
 		p.otherTags = e.Message // connect prints it as a warning

@@ -68,7 +68,7 @@ func (a *app) connectTo(p parts) (*session, error) {
 	s := p.session
 	s.progress, s.addresses, s.warn = a.newProgress(p.now), &sync.Map{}, a.warn
 	s.described = map[string]tidbcloud.Cluster{}
-	a.progress, p.options = s.progress, a.observed(p.options)
+	a.progress, p.options = s.progress, s.progress.recordingDeletions(a.observed(p.options))
 	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.progress.watching(cloudAzure, p.options)}})
 	if err != nil {
 		return nil, err

@@ -72,9 +72,8 @@ func (r registration) nodeGroup() endpoint.NodeGroupID {
 
 // registrations lists the endpoints of all clusters. Without a project ID the API may cover only the
 // default project (described), so the projects of the given clusters are listed too if necessary. With
-// allProjects, so is every project that the API key can see.
-func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects bool) ([]registration, error) {
-	var all []registration
+// allProjects, so is every project that the API key can see, and denied has the errors of those it skips.
+func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects bool) (all []registration, denied []error, err error) {
 	seen, projects := map[string]bool{}, []string{}
 	list := func(project string) error {
 		projects = append(projects, project)
@@ -95,7 +94,7 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 	}
 	// A key that is limited to some projects may be denied the list of the default project.
 	if err := list(""); err != nil && !errors.Is(err, tidbcloud.ErrPermission) {
-		return nil, err
+		return nil, nil, err
 	}
 	for _, id := range clusters {
 		if seen[id] {
@@ -106,34 +105,36 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 			err = list(project)
 		}
 		if err != nil && !errors.Is(err, tidbcloud.ErrNotFound) {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	if !allProjects {
-		return all, nil
+		return all, nil, nil
 	}
 	others, err := f.projectIDs(ctx)
-	if err != nil {
-		return nil, err
+	if errors.Is(err, tidbcloud.ErrPermission) {
+		return all, []error{err}, nil
+	} else if err != nil {
+		return nil, nil, err
 	}
 	for _, project := range others {
 		if slices.Contains(projects, project) {
 			continue
 		}
-		if err := list(project); err != nil && !errors.Is(err, tidbcloud.ErrPermission) {
-			return nil, err
+		if err := list(project); errors.Is(err, tidbcloud.ErrPermission) {
+			denied = append(denied, err)
+		} else if err != nil {
+			return nil, nil, err
 		}
 	}
-	return all, nil
+	return all, denied, nil
 }
 
-// projectIDs returns the projects that the API key can see. It returns none if the key may not list projects.
+// projectIDs returns the projects that the API key can see.
 func (f Fleet) projectIDs(ctx context.Context) (ids []string, err error) {
 	for pager := f.TiDB.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: 100}); pager.More(); {
 		page, err := pager.NextPage(ctx)
-		if errors.Is(err, tidbcloud.ErrPermission) {
-			return nil, nil
-		} else if err != nil {
+		if err != nil {
 			return nil, err
 		}
 		for _, project := range page.Projects {

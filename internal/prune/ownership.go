@@ -39,7 +39,7 @@ type Member struct {
 
 // Members returns one Member for each spec. It adds the ownership tags to the specs of endpoints that
 // do not exist yet or already belong to the fleet, so that an endpoint that somebody else created
-// never gets them. If a spec may replace another fleet's endpoint, it gets that endpoint's ownership tags.
+// never gets them.
 func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 	type listing struct {
 		endpoints inventory
@@ -73,14 +73,14 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 }
 
 // ConnectAll connects the specs of members. Unlike a direct call of [endpoint.Client.ConnectAll], it
-// never writes the ownership tags to an endpoint that exists.
+// never writes the ownership tags to an endpoint that exists, and keeps those of an endpoint that it replaces.
 func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.ConnectAllOptions) iter.Seq[endpoint.ConnectAllResult] {
 	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
 }
 
 func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool, known services) Member {
 	if f.Name == "" || exists && !f.owns(existing) {
-		return adopted(spec, existing)
+		return Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
 	}
 	tags := map[string]string{ownertag.Fleet: f.Name, ownertag.Cluster: strings.TrimSuffix(spec.NodeGroup.Cluster+"/"+spec.NodeGroup.ID, "/")}
 	if !exists {
@@ -93,19 +93,6 @@ func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatel
 	maps.Copy(tags, spec.Tags)
 	spec.Tags = tags
 	return Member{Spec: spec}
-}
-
-// adopted returns the member for an endpoint that the fleet does not own. A replacement must stay in
-// the fleet that does own it, or pruning would leave it behind.
-func adopted(spec endpoint.Spec, existing privatelink.PrivateEndpoint) Member {
-	m := Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
-	if m.OtherFleet == "" || spec.MaxReplacements <= 0 {
-		return m
-	}
-	m.Spec.Tags = maps.Clone(existing.Tags)
-	maps.DeleteFunc(m.Spec.Tags, func(name, _ string) bool { return !ownertag.Reserved(name) })
-	maps.Copy(m.Spec.Tags, spec.Tags)
-	return m
 }
 
 func (f Fleet) owns(e privatelink.PrivateEndpoint) bool {

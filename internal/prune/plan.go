@@ -62,6 +62,8 @@ type Plan struct {
 	Orphans []orphan
 	// Unsearched are the subscriptions of the scope or of any registration that the caller cannot list entirely.
 	Unsearched []string
+	// Denied are the permission errors that kept AllClusters from covering every TiDB Cloud project.
+	Denied []error
 }
 
 // orphan is a registered endpoint that does not exist in Azure or now connects to another service. An
@@ -98,7 +100,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		groups[g] = groups[g] || len(scope.Listed) == 0
 	}
 	ownGroups := maps.Clone(groups)
-	registrations, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
+	registrations, denied, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -108,7 +110,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 			groups[group] = false // search it, but do not require it
 		}
 	}
-	var plan Plan
+	plan := Plan{Denied: denied}
 	found := inventory{}
 	if plan.Unsearched, err = f.search(ctx, found, groups); err != nil {
 		return Plan{}, err
