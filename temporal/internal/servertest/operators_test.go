@@ -130,8 +130,8 @@ func TestNoKeyIsBlocked(t *testing.T) {
 	w.until(ctx, ready(1))
 }
 
-// After Temporal's database is restored, a fleet has the endpoints from the time of the backup.
-// Endpoints that were set later are in no fleet, and Audit finds them.
+// After Temporal's database is restored, a new fleet takes over without a change in either cloud.
+// Audit finds an endpoint that the operator leaves out.
 func TestRestore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, quick())
@@ -163,13 +163,16 @@ func TestRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.server = startServer(t, w.file, w.server.address)
+	before := w.writes()
+	w.terminate(ctx, key)
 	w.here()
-	if err := w.fleets.LookNow(ctx, key); err != nil {
-		t.Fatal(err)
+	w.has(ctx, key, "tidb-0", "tidb-1")
+	w.must(w.fleets.Set(ctx, "restored", specs[1]))
+	w.untilOf(ctx, "restored", ready(1))
+	if w.check(2); w.writes() != before {
+		t.Errorf("the restore caused %d writes", w.writes()-before)
 	}
-	w.until(ctx, func(s temporal.Status) bool { return ready(2)(s) && w.active() == 3 })
-	w.check(3)
-	members, err := w.fleets.Members(ctx, key, nil)
+	members, err := w.fleets.Members(ctx, "restored", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
