@@ -41,7 +41,7 @@ func (e *Endpoint) register(ctx context.Context) error {
 	}, nil)
 	if err == nil {
 		e.setConnection(newConnection(wire))
-		e.identify()
+		e.identify(false)
 		return nil
 	}
 	if !rejected(err) {

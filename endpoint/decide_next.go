@@ -24,10 +24,11 @@ type seen struct {
 
 // outcome summarizes the requests of a step.
 type outcome struct {
-	looked  bool          // the step was a read, which counts toward a conclusion
-	refused bool          // a change failed with a transient error
-	hint    time.Duration // the Retry-After of the last response, or 0
-	oldest  time.Time     // when the oldest read that the step used was started
+	looked   bool          // the step was a read, which counts toward a conclusion
+	unlisted bool          // TiDB Cloud did not find the node group, and so listed no registrations
+	refused  bool          // a change failed with a transient error
+	hint     time.Duration // the Retry-After of the last response, or 0
+	oldest   time.Time     // when the oldest read that the step used was started
 }
 
 // next returns the updated memory, whose Action is the next action, and the pause before that action.
@@ -52,7 +53,7 @@ func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration,
 		m.Doubt = doubt{}
 	}
 	conclusion := conclusion(action, err)
-	if err == nil && m.ServiceGone {
+	if err == nil && (m.ServiceGone || s.unlisted) {
 		conclusion += " (the cluster was not found)" // such a read has no list, so it does not confirm earlier lists
 	}
 	if doubtful && (s.looked || m.Doubt.Conclusion != conclusion) {

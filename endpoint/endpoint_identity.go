@@ -31,10 +31,14 @@ func (id identity) after(read EndpointSnapshot) identity {
 	return id
 }
 
-// identify makes the last read the endpoint's identity.
-func (e *Endpoint) identify() {
+// identify makes the last read the endpoint's identity. Unless adopt is set, it ignores a successor in
+// another subnet, which a concurrent call may have read.
+func (e *Endpoint) identify(adopt bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if !adopt && len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0 {
+		return
+	}
 	e.known = e.known.after(e.snapshot)
 	if e.known.active = ""; e.snapshot.Connection.Status == StatusActive {
 		e.known.active = e.snapshot.Connection.ID

@@ -79,7 +79,7 @@ func (r *run) look(ctx context.Context) error {
 		}
 	}
 	if r.goal.removes {
-		if serviceErr != nil {
+		if r.outcome.unlisted = serviceErr != nil; r.outcome.unlisted {
 			r.endpoint.setConnection() // a deleted cluster has no registrations
 		}
 		if err := r.refreshAzure(ctx); err != nil {

@@ -86,7 +86,7 @@ func (r *run) choose() (err error) {
 	r.memory, r.pause, err = next(r.goal, r.spec, r.client.timing(), r.memory, s)
 	if err == nil && r.Action == ActionNone && !r.blind() && !r.goal.plans {
 		if r.goal.keeps {
-			r.endpoint.identify()
+			r.endpoint.identify(false)
 		}
 		if warning := r.tagWarning(); warning != "" {
 			r.tell(StepTags, r.resource(), "different", warning)

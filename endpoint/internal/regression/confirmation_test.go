@@ -248,3 +248,25 @@ func TestOneMissingServiceDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
 		}
 	})
 }
+
+// A new endpoint is disconnected just after its acceptance, while TiDB Cloud's reads lag by 90 seconds. At the
+// end of the confirmation, the list of connections is wrongly reported as not found for 40 seconds. Those
+// reads list nothing, so they must not complete the confirmation that there is no registration.
+func TestMissingListDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}})
+		w.register(w.Spec, w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress)
+		done := make(chan error, 1)
+		go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(100 * time.Second)
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Cloud: "tidbcloud", Method: http.MethodGet, Path: "privateEndpointConnections",
+			Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004", For: 40 * time.Second,
+		}))
+		check(t, <-done)
+		if time.Sleep(time.Hour); w.remains() != "" {
+			t.Error("Disconnect succeeds, and this remains:", w.remains())
+		}
+	})
+}

@@ -217,3 +217,36 @@ func TestUnregisterRemembersARegistrationThatItHasSeen(t *testing.T) {
 		})
 	}
 }
+
+// TiDB Cloud throttles Accept for minutes. Meanwhile the endpoint is deleted, another team uses its name in
+// another subnet, and a concurrent WaitUntilActive reads that endpoint. Without a Refresh, Unregister must
+// spare the other team's connection.
+func TestConcurrentReadDuringAThrottledAcceptAdoptsNoNeighbor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		w.createInAzure(w.Spec, w.ServiceID)
+		until := time.Now().Add(5 * time.Minute)
+		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		}))
+		accepted := make(chan error, 1)
+		go func() { accepted <- ep.Accept(t.Context(), nil) }()
+		time.Sleep(time.Second)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(3 * time.Minute)
+		w.createInAzure(theirs, w.ServiceID)
+		wantNilOr(t, ep.WaitUntilActive(t.Context(), nil), endpoint.ErrMismatch)
+		wantNilOr(t, <-accepted, endpoint.ErrMismatch)
+		seen := w.connect(theirs)
+		err := ep.Unregister(t.Context(), nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}

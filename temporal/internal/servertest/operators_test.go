@@ -65,16 +65,6 @@ func (w *world) writes() (n int) {
 	return n
 }
 
-// active returns the number of endpoints that TiDB Cloud shows as ACTIVE.
-func (w *world) active() (n int) {
-	for _, connection := range w.sim.Snapshot().Connections {
-		if connection.State == "ACTIVE" {
-			n++
-		}
-	}
-	return n
-}
-
 // A fleet moves to another task queue without a worker on the old one, and nothing is written to
 // either cloud.
 func TestChangeTaskQueue(t *testing.T) {
