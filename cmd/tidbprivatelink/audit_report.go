@@ -24,7 +24,7 @@ func (e auditedEndpoint) disposable() bool {
 	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
 		return slices.Contains(f.SafeToDelete, endpoint.OriginAzure) || !inAzure && len(f.SafeToDelete) > 0
 	})
-	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, stateOtherService, stateUnknown}, e.current.state())
+	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
 }
 
 // auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state as "status"

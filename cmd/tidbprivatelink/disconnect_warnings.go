@@ -98,9 +98,7 @@ func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatel
 // all clusters.
 func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, l *leftovers) []endpoint.Connection {
 	all, err := s.everywhere(ctx)
-	if !errors.Is(err, endpoint.ErrPermission) {
-		l.failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
-	}
+	l.failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
 	all = slices.DeleteFunc(all, func(c endpoint.Connection) bool { return c.NodeGroup.Cluster == selected.Cluster })
 	cluster, err := s.tidb.GetCluster(ctx, selected.Cluster, nil)
 	l.failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")

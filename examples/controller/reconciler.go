@@ -171,8 +171,8 @@ func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) ti
 	return 0
 }
 
-// endpointName returns the Azure name of an object's endpoint. It contains the object's UID, so two
-// objects never manage the same endpoint, even in different namespaces or Kubernetes clusters.
+// endpointName returns the Azure name of an object's endpoint. It contains part of the object's UID, so
+// objects with the same name get separate endpoints, even in different namespaces or Kubernetes clusters.
 func endpointName(object *PrivateEndpoint) string {
 	return fmt.Sprintf("%.50s-%.8s", object.Name, object.UID)
 }

@@ -93,7 +93,9 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 		return nil
 	}
 	// A key that is limited to some projects may be denied the list of the default project.
-	if err := list(""); err != nil && !errors.Is(err, tidbcloud.ErrPermission) {
+	if err := list(""); errors.Is(err, tidbcloud.ErrPermission) {
+		denied = append(denied, err)
+	} else if err != nil {
 		return nil, nil, err
 	}
 	for _, id := range clusters {
@@ -113,7 +115,7 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 	}
 	others, err := f.projectIDs(ctx)
 	if errors.Is(err, tidbcloud.ErrPermission) {
-		return all, []error{err}, nil
+		return all, append(denied, err), nil
 	} else if err != nil {
 		return nil, nil, err
 	}

@@ -82,6 +82,9 @@ func allMembers(ctx context.Context, fleets *temporal.Client, key string) ([]tem
 
 // moveFleet moves all endpoints to another key. It is safe to call again after an error.
 func moveFleet(ctx context.Context, fleets *temporal.Client, from, to string) error {
+	if from == to {
+		return errors.New("the two keys must differ")
+	}
 	// Set would restart a closed workflow with the endpoints that it had.
 	var notFound *serviceerror.NotFound
 	if status, err := fleets.Status(ctx, to); err != nil && !errors.As(err, &notFound) {
