@@ -60,6 +60,8 @@ type player struct {
 // repeatLostStep makes the calls that the earliest lost step took, and then saves and loads the fleet.
 // A fleet assumes only for a loaded removal that a lost step may have begun it.
 func (p *player) repeatLostStep() {
+	// A Release has replaced its endpoint's earlier calls, which may have freed an IP address for the lost step.
+	p.release(starting(p.all, callRelease))
 	steps := 0
 	for _, s := range p.all {
 		steps = max(steps, s.lostSteps())
