@@ -132,7 +132,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		if orphaned && (exists || !kept || !f.sameNodeGroup(ctx, r.nodeGroup(), entry, services)) {
 			plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), exists || kept})
 		}
-		if !orphaned {
+		if _, other := current[id]; !orphaned && (!other || tagAllows(found[id].PrivateEndpoint, r)) {
 			current[id] = r
 		}
 	}
@@ -159,11 +159,23 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 				target.Err = errNoCluster
 			} else if !inScope(cluster) {
 				target.Err = ErrOtherCluster
+			} else if r, ok := current[id]; ok && inScope(r.ClusterID) && lasting(r.EndpointState) && !tagAllows(e.PrivateEndpoint, r) {
+				target.Err = &endpoint.Error{
+					Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
+					Found:  "it is registered with another cluster or node group than its " + ownertag.Cluster + " tag specifies, so it was not deleted",
+					Remedy: "if the fleet should delete the endpoint, set the tag to " + r.ClusterID + "/" + r.TidbNodeGroupID,
+				}
 			}
 			plan.Targets = append(plan.Targets, target)
 		}
 	}
 	return plan, nil
+}
+
+// tagAllows reports whether an endpoint's cluster tag agrees with a registration.
+func tagAllows(e privatelink.PrivateEndpoint, r registration) bool {
+	tagged := nodeGroupOf(e)
+	return tagged.Cluster == r.ClusterID && (tagged.ID == "" || tagged.ID == r.TidbNodeGroupID)
 }
 
 // specOf returns a spec for deleting an endpoint. With the subnet and the network interface name, package
