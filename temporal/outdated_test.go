@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,8 +40,8 @@ func TestSetCancelsARemovalWhoseStepWaitsForARetry(t *testing.T) {
 		t.Run(cause, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d := connected(t)
-				sealed := cause == "secret store"
-				if !sealed { // use up the requests of the API key, until 5 seconds from now
+				var sealed atomic.Bool
+				if sealed.Store(cause == "secret store"); !sealed.Load() { // use up the requests of the API key, until 5 seconds from now
 					time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(2 * time.Minute)))
 					for range 100 {
 						_, err := d.worker.Reconcile(t.Context(), d.clouds.Spec, &endpoint.ReconcileOptions{})
@@ -49,7 +50,7 @@ func TestSetCancelsARemovalWhoseStepWaitsForARetry(t *testing.T) {
 					time.Sleep(55 * time.Second)
 				}
 				e := inWorkflow(t, func(context.Context, string) (*endpoint.Client, error) {
-					if sealed {
+					if sealed.Load() {
 						return nil, errors.New("the vault is sealed")
 					}
 					return d.worker, nil
@@ -60,7 +61,7 @@ func TestSetCancelsARemovalWhoseStepWaitsForARetry(t *testing.T) {
 					if d.deletions() > 0 {
 						t.Error("the test is invalid: the deletion began before the Set")
 					}
-					sealed = false
+					sealed.Store(false)
 				}, 4*time.Second)
 				e.runWith(30*time.Second, Input{Config: Config{Key: "production"}, State: &d.State})
 				if d.must(errors.Join(remove.err, set.err)); d.deletions() > 0 {
@@ -76,16 +77,17 @@ func TestSetCancelsARemovalWhoseStepWaitsForARetry(t *testing.T) {
 func TestReleaseCancelsASetWhoseStepWaitsForARetry(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		d, sealed := drive(t), true
+		d, sealed := drive(t), new(atomic.Bool)
+		sealed.Store(true)
 		e := inWorkflow(t, func(context.Context, string) (*endpoint.Client, error) {
-			if sealed {
+			if sealed.Load() {
 				return nil, errors.New("the vault is sealed")
 			}
 			return d.worker, nil
 		})
 		set := e.update(time.Second, UpdateSet, []endpoint.Spec{d.clouds.Spec})
 		release := e.update(21*time.Second, UpdateRelease, d.ids)
-		e.RegisterDelayedCallback(func() { sealed = false }, 22*time.Second)
+		e.RegisterDelayedCallback(func() { sealed.Store(false) }, 22*time.Second)
 		e.run(3 * time.Minute)
 		d.must(errors.Join(set.err, release.err))
 		if n := d.privateEndpoints(); n > 0 {
