@@ -148,6 +148,9 @@ func (f *fleet) afterRemoval(m *member) bool {
 		c := m.snapshot().Connection
 		reregistered := c.Status.registered() && cleaned.Registration != "" && c.ID != cleaned.Registration
 		if m.Next != nil && m.situation().verdict(m.spec).targets && !reregistered {
+			if !m.snapshot().mayBe(cleaned.Spec) {
+				cleaned.Unproven = time.Time{} // otherwise the claim would expire again and start another cleanup
+			}
 			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
 			return true
 		}

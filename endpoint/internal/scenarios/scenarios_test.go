@@ -46,6 +46,14 @@ func TestScenarios(t *testing.T) {
 	t.Logf("%d of %d random scenarios failed", failed, *count)
 }
 
+// A claim to a failed creation expires while a neighbor's endpoint keeps its registration from being
+// cleaned up. The fleet must not alternate between the cleanup and the new spec.
+func TestExpiredClaimEnds(t *testing.T) {
+	if f, failed := judge(t, draw(5520))["progress: no end"]; failed {
+		t.Errorf("round %d does not end: %s", f.round, f.detail)
+	}
+}
+
 // judge plays a script with each driver and returns its failures by class, up to the first that invalidates the rest.
 func judge(t *testing.T, s script) map[string]failure {
 	var failures []failure
