@@ -154,6 +154,26 @@ func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
 	})
 }
 
+// deleteDuringAThrottledAccept starts an Accept that TiDB Cloud throttles for five minutes, deletes the
+// private endpoint and waits three minutes. The channel receives the result of Accept.
+func (w testbed) deleteDuringAThrottledAccept() (*endpoint.Endpoint, <-chan error) {
+	w.t.Helper()
+	w.createInAzure(w.Spec, w.ServiceID)
+	until := time.Now().Add(5 * time.Minute)
+	ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
+			return tooMany(r, "55")
+		}
+		return w.Simulator.Do(r)
+	}))
+	accepted := make(chan error, 1)
+	go func() { accepted <- ep.Accept(w.t.Context(), nil) }()
+	time.Sleep(time.Second)
+	w.deleteInAzure(w.Spec.EndpointID)
+	time.Sleep(3 * time.Minute)
+	return ep, accepted
+}
+
 // TiDB Cloud throttles a registration for minutes. In that time the endpoint is deleted, and three minutes
 // later another team creates one with the same name in another subnet. The first team's Endpoint must not
 // take the registration of that endpoint for its own, so Unregister must spare the working connection.
@@ -164,19 +184,7 @@ func TestUnregisterAfterAThrottledAcceptSparesANeighbor(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			theirs := w.Spec
 			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
-			w.createInAzure(w.Spec, w.ServiceID)
-			until := time.Now().Add(5 * time.Minute)
-			ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-				if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
-					return tooMany(r, "55")
-				}
-				return w.Simulator.Do(r)
-			}))
-			accepted := make(chan error, 1)
-			go func() { accepted <- ep.Accept(t.Context(), nil) }()
-			time.Sleep(time.Second)
-			w.deleteInAzure(w.Spec.EndpointID)
-			time.Sleep(3 * time.Minute)
+			ep, accepted := w.deleteDuringAThrottledAccept()
 			created := w.createInAzure(theirs, w.ServiceID)
 			if name == "the neighbor registers it" {
 				w.register(theirs, created.PrivateIPAddress)
@@ -227,19 +235,7 @@ func TestConcurrentReadDuringAThrottledAcceptAdoptsNoNeighbor(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		theirs := w.Spec
 		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
-		w.createInAzure(w.Spec, w.ServiceID)
-		until := time.Now().Add(5 * time.Minute)
-		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
-				return tooMany(r, "55")
-			}
-			return w.Simulator.Do(r)
-		}))
-		accepted := make(chan error, 1)
-		go func() { accepted <- ep.Accept(t.Context(), nil) }()
-		time.Sleep(time.Second)
-		w.deleteInAzure(w.Spec.EndpointID)
-		time.Sleep(3 * time.Minute)
+		ep, accepted := w.deleteDuringAThrottledAccept()
 		w.createInAzure(theirs, w.ServiceID)
 		wantNilOr(t, ep.WaitUntilActive(t.Context(), nil), endpoint.ErrMismatch)
 		wantNilOr(t, <-accepted, endpoint.ErrMismatch)
