@@ -51,8 +51,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 	e, group := found[key(r.id)].PrivateEndpoint, r.nodeGroup()
 	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
 	// message when the registered endpoint is gone (assumed).
-	tagged := nodeGroupOf(e)
-	moved := tagged.Cluster != "" && (tagged.Cluster != group.Cluster || tagged.ID != "" && tagged.ID != group.ID)
+	moved := nodeGroupOf(e).Cluster != "" && !tagAllows(e, r)
 	if !moved && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
 		return false, nil
 	}
