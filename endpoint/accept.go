@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"context"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -34,7 +35,7 @@ func (e *Endpoint) Accept(ctx context.Context, _ *AcceptOptions) (err error) {
 
 // register registers the endpoint with TiDB Cloud.
 func (e *Endpoint) register(ctx context.Context) error {
-	client, group := e.service.client, e.service.group
+	client, group, sent := e.service.client, e.service.group, time.Now()
 	wire, err := client.tidb.CreatePrivateEndpointConnection(ctx, group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
 		EndpointID:       e.id.String(),
 		PrivateIPAddress: e.Snapshot().PrivateIPAddress,
@@ -42,6 +43,7 @@ func (e *Endpoint) register(ctx context.Context) error {
 	if err == nil {
 		e.setConnection(newConnection(wire))
 		e.identify(false)
+		client.reinstate(e.Snapshot().NetworkInterfaceID, sent)
 		return nil
 	}
 	if !rejected(err) {

@@ -15,7 +15,7 @@ type sightings struct {
 	pairings map[string]pairing
 	removals unfinishedRemovals
 	retired  retirements
-	deleting []string // registrations with a deletion request in flight
+	deleting []string // registrations and network interfaces with a deletion request in flight
 }
 
 // remember stores a pairing for later calls.

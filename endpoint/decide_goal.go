@@ -69,7 +69,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.
 		return g.keeps || now.ReadOnly || now.ServiceGone || now.unidentified() || !now.verdict(Spec{}).targets
-	case g.keeps && now.retired:
+	case g.keeps && now.retired():
 		// A tag update or a wait for Azure does not read the registration again, so it is confirmed first.
 		return action == ActionNone || now.verdict(Spec{}).ready
 	case action == ActionNone && g.removes:

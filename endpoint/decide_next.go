@@ -49,7 +49,9 @@ func next(g goal, spec Spec, t timing, m memory, s seen) (memory, time.Duration,
 		m.Refused = doubt{}
 	}
 	doubtful, subject := g.doubtful(s.situation, action, err), subject(action, s.endpoint)
-	if !doubtful || m.Doubt.Subject != "" && m.Doubt.Subject != subject {
+	// Reads that precede a deletion do not confirm that the endpoint has survived it.
+	superseded := g.keeps && err == nil && m.Doubt.Since.Before(s.deletedAt) && s.verdict(Spec{}).ready
+	if !doubtful || superseded || m.Doubt.Subject != "" && m.Doubt.Subject != subject {
 		m.Doubt = doubt{}
 	}
 	conclusion := conclusion(action, err)

@@ -1,6 +1,10 @@
 package endpoint
 
-import "github.com/tidb-azure/tidbprivatelink/privatelink"
+import (
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
 
 // situation contains everything that the next action depends on: the last read of both clouds and
 // what the run remembers.
@@ -16,8 +20,9 @@ type situation struct {
 	// recorded is the registration that Reconcile or a fleet recorded, or that the caller of Unregister has
 	// seen. It is set only if somebody else may have reused the endpoint's name.
 	recorded string
-	// retired means that the registration or its endpoint was deleted a moment ago. See [retirements].
-	retired bool
+	// deletedAt is when the client tried to delete the registration or its endpoint, if the read may be
+	// older than that. See [retirements].
+	deletedAt time.Time
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }
@@ -27,6 +32,9 @@ func (s situation) verdict(spec Spec) verdict { return judge(spec, s.service, s.
 
 // defect returns the endpoint's defect, which does not depend on a spec.
 func (s situation) defect() defect { return s.verdict(Spec{}).defect }
+
+// retired reports whether the read may show what the client has just deleted.
+func (s situation) retired() bool { return !s.deletedAt.IsZero() }
 
 // held reports whether TiDB Cloud rejected the endpoint while the cluster is being changed. It may
 // accept the endpoint when the cluster is ACTIVE again (assumed).

@@ -49,8 +49,7 @@ func (e *Endpoint) identify(adopt bool) {
 func (e *Endpoint) doubtIfDeleted(start time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	seen, nic := &e.service.client.seen, e.snapshot.NetworkInterfaceID
-	if seen.isRetired(e.snapshot.Connection.ID, start) || uniqueInterface(nic) && seen.isRetired(nic, start) {
+	if !e.service.client.deletedAt(start, e.snapshot.Connection.ID, e.snapshot.NetworkInterfaceID).IsZero() {
 		e.known.active = ""
 	}
 }
@@ -98,7 +97,8 @@ func (id identity) restrict(g goal) goal {
 		e, v := now.endpoint, now.verdict(spec)
 		action, err := rules(spec, now)
 		own := e.Connection.ID == id.registration && id.registration != ""
-		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || e.Connection.Status == StatusPending)
+		// A PENDING registration may outlive its endpoint, so it does not justify a deletion in Azure.
+		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || e.Connection.Status == StatusPending && !g.removes)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated
 		switch {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):

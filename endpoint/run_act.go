@@ -250,7 +250,7 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 // has created the endpoint. Azure allows one creation at a time.
 func (r *run) createRefused(ctx context.Context, err error) error {
 	refused := wrap(opConnect, r.endpoint.id.String(), explainCreation(err, r.service.Snapshot().Region))
-	if r.refreshAzure(ctx) != nil || r.client.seen.isRetired(r.endpoint.Snapshot().NetworkInterfaceID, r.outcome.oldest) {
+	if r.refreshAzure(ctx) != nil || !r.client.deletedAt(r.outcome.oldest, r.endpoint.Snapshot().NetworkInterfaceID).IsZero() {
 		return refused // a stale read may show the endpoint that this client has deleted
 	}
 	switch r.endpoint.Snapshot().ProvisioningState {
@@ -339,12 +339,12 @@ func (r *run) beginDelete(ctx context.Context) error {
 		r.pair(pair(now))
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
-	mayBeRecreated := now.suspect() || r.situation().retired
+	mayBeRecreated := now.suspect() || r.situation().retired()
 	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
 	ctx = pipeline.Once(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
-	defer r.client.seen.markDeleting(now.Connection.ID)()
+	defer r.client.seen.markDeleting(now.Connection.ID, now.NetworkInterfaceID)()
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.id, nil)
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):

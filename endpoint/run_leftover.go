@@ -105,7 +105,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		return "the private endpoint remains in Azure, and it is unknown whether TiDB Cloud has deleted registration " + connection.ID, true
 	case r.Begun.remove && r.Deleted.remove && !r.deletionFailed(e):
 		return "Azure has accepted the deletion, so the private endpoint may be gone, and " + cmp.Or(registration, "no registration was listed"), true
-	case r.Deleted == tried{} && r.isRetired(e):
+	case r.Deleted == tried{} && !r.deletedAt(e).IsZero():
 		return "an earlier call may have deleted the private endpoint, and " + cmp.Or(registration, "no registration was listed"), true
 	case judge(r.spec, r.service.Snapshot(), e, r.Paired).ready:
 		return "nothing was deleted, and the connection still works", false

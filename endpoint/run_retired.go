@@ -43,11 +43,38 @@ func (r *run) retire(registration string) {
 	r.client.seen.retire(registration, r.retired[registration])
 }
 
-// isRetired reports whether a read shows a registration or a private endpoint that was just deleted.
-// An endpoint that the run has created can have the same interface name as its predecessor.
-func (r *run) isRetired(e EndpointSnapshot) bool {
-	seen, readAt := &r.client.seen, cmp.Or(r.outcome.oldest, time.Now())
-	return seen.isRetired(e.Connection.ID, readAt) || seen.isRetired(e.NetworkInterfaceID, readAt) && (!r.Begun.create || uniqueInterface(e.NetworkInterfaceID))
+// deletedAt calls [Client.deletedAt] for what the run's last read shows.
+func (r *run) deletedAt(e EndpointSnapshot) time.Time {
+	if r.Begun.create && !uniqueInterface(e.NetworkInterfaceID) {
+		e.NetworkInterfaceID = "" // the run's new endpoint can have the interface name of its predecessor
+	}
+	return r.client.deletedAt(cmp.Or(r.outcome.oldest, time.Now()), e.Connection.ID, e.NetworkInterfaceID)
+}
+
+// deletedAt returns when the client last tried to delete one of the given registrations or network
+// interfaces. It returns the zero time if a read that started at readAt cannot be older than that.
+func (c *Client) deletedAt(readAt time.Time, ids ...string) (last time.Time) {
+	c.seen.mu.Lock()
+	defer c.seen.mu.Unlock()
+	for _, id := range ids {
+		if id != "" && slices.Contains(c.seen.deleting, id) {
+			return time.Now()
+		}
+		if until := c.seen.retired[id]; until.After(readAt) {
+			last = later(last, until.Add(-c.retiredFor()))
+		}
+	}
+	return last
+}
+
+// reinstate ends the retirement of a custom network interface name, because TiDB Cloud has accepted a
+// new endpoint with that name. The request for that was sent at the given time.
+func (c *Client) reinstate(nic string, sent time.Time) {
+	c.seen.mu.Lock()
+	defer c.seen.mu.Unlock()
+	if !uniqueInterface(nic) && !c.seen.retired[nic].After(sent.Add(c.retiredFor())) {
+		delete(c.seen.retired, nic)
+	}
 }
 
 // retire records the ID of a registration or a network interface.
@@ -67,23 +94,18 @@ func (s *sightings) retire(id string, until time.Time) {
 	s.retired[id] = later(s.retired[id], until)
 }
 
-// markDeleting makes a registration count as retired until the returned function is called. A deletion
-// can take effect long before its response arrives.
-func (s *sightings) markDeleting(id string) (done func()) {
+// markDeleting makes registrations and network interfaces count as retired until the returned function
+// is called. A deletion can take effect long before its response arrives.
+func (s *sightings) markDeleting(ids ...string) (done func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.deleting = append(s.deleting, id)
+	s.deleting = append(s.deleting, ids...)
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		i := slices.Index(s.deleting, id)
-		s.deleting = slices.Delete(s.deleting, i, i+1)
+		for _, id := range ids {
+			i := slices.Index(s.deleting, id)
+			s.deleting = slices.Delete(s.deleting, i, i+1)
+		}
 	}
-}
-
-// isRetired reports whether a read that started at the given time may be older than the deletion.
-func (s *sightings) isRetired(id string, readAt time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.retired[id].After(readAt) || id != "" && slices.Contains(s.deleting, id)
 }

@@ -12,7 +12,9 @@ import (
 // startCreating sends the creation of a private endpoint as another tool does.
 func (w testbed) startCreating(spec endpoint.Spec) {
 	w.t.Helper()
-	_, err := w.Azure.BeginCreatePrivateEndpoint(w.t.Context(), spec.EndpointID, privatelink.PrivateEndpointParameters{Location: "eastus2", SubnetID: spec.SubnetID, Service: w.ServiceID}, nil)
+	_, err := w.Azure.BeginCreatePrivateEndpoint(w.t.Context(), spec.EndpointID, privatelink.PrivateEndpointParameters{
+		Location: "eastus2", SubnetID: spec.SubnetID, Service: w.ServiceID, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName,
+	}, nil)
 	check(w.t, err)
 }
 

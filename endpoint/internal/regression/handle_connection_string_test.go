@@ -164,25 +164,44 @@ func TestNoConnectionStringAfterADisconnectAndHalfARefresh(t *testing.T) {
 // the client that deleted it must not give its connection string.
 func TestNoConnectionStringForADeletedEndpointWhoseRegistrationWasNotListed(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{
-			Durations: simulator.Durations{Acceptance: 30 * time.Second},
-			ReadLag:   simulator.ReadLag{Azure: 90 * time.Second, TiDBCloud: 90 * time.Second, Steady: true},
+	for name, nic := range map[string]string{"generated interface name": "", "custom interface name": "orders-nic"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{
+				Durations: simulator.Durations{Acceptance: 30 * time.Second},
+				ReadLag:   simulator.ReadLag{Azure: 90 * time.Second, TiDBCloud: 90 * time.Second, Steady: true},
+			})
+			w.Spec.CustomNetworkInterfaceName = nic
+			w.startCreating(w.Spec)
+			time.Sleep(25 * time.Second)
+			w.register(w.Spec, "10.0.0.4")
+			time.Sleep(70 * time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+			defer cancel()
+			if err := w.Client.Disconnect(ctx, w.Spec, nil); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+				t.Fatalf("got %v, want an interruption after the private endpoint was deleted", err)
+			}
+			time.Sleep(45 * time.Second)
+			_, err := w.handle(w.Client).ConnectionString(endpoint.FormatGoDriver, nil)
+			if wantNilOr(t, err, endpoint.CodeNotReady); err == nil {
+				t.Error("the endpoint that the client has deleted has a connection string")
+			}
 		})
-		w.startCreating(w.Spec)
-		time.Sleep(25 * time.Second)
-		w.register(w.Spec, "10.0.0.4")
-		time.Sleep(70 * time.Second)
-		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
-		defer cancel()
-		if err := w.Client.Disconnect(ctx, w.Spec, nil); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
-			t.Fatalf("got %v, want an interruption after the private endpoint was deleted", err)
-		}
-		time.Sleep(45 * time.Second)
-		_, err := w.handle(w.Client).ConnectionString(endpoint.FormatGoDriver, nil)
-		if wantNilOr(t, err, endpoint.CodeNotReady); err == nil {
-			t.Error("the endpoint that the client has deleted has a connection string")
-		}
+	}
+}
+
+// A client re-creates an endpoint with the same custom interface name, in clouds that need only seconds
+// for that. The new endpoint must not be taken for the deleted one.
+func TestConnectionStringOfASuccessorWithTheSameInterfaceName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: time.Second}})
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		w.connect(w.Spec)
+		check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+		_, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		_, err = w.handle(w.Client).ConnectionString(endpoint.FormatGoDriver, nil)
+		check(t, err)
 	})
 }
 

@@ -247,3 +247,21 @@ func TestEndpointOfALostAcceptanceSparesANeighbor(t *testing.T) {
 		})
 	}
 }
+
+// An Endpoint is obtained while TiDB Cloud still shows the registration of a deleted endpoint as PENDING. Another
+// team then uses the name in another subnet. Delete must spare that team's endpoint.
+func TestDeleteSparesTheSuccessorOfAPendingRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connectByHand(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		ep, theirs := w.handle(w.clientSeeing("PENDING", "FAILED")), w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		w.createInAzure(theirs, w.ServiceID)
+		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		if !errors.Is(err, endpoint.ErrMismatch) || len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("got %v, want a mismatch that keeps the other team's endpoint", err)
+		}
+	})
+}

@@ -243,3 +243,26 @@ func TestChangedSpecAfterACanceledRemovalKeepsTheEndpoint(t *testing.T) {
 		})
 	}
 }
+
+// Azure fails a deletion with 503 for a minute and then carries it out, while its reads lag by 110 seconds.
+// A concurrent Connect on the same client must not count its earlier reads as proof that the endpoint is ready.
+func TestRetriedDeletionRestartsAConcurrentConfirmation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second, Steady: true}})
+		w.connect(w.Spec)
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 50 * time.Second,
+		}))
+		done := make(chan error)
+		go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(2 * time.Second)
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		if err == nil && !w.works(ep.Snapshot()) {
+			t.Error("Connect reports the endpoint that its client has deleted as ready")
+		}
+		wantNilOr(t, err, endpoint.ErrUnusable)
+		wantNilOr(t, <-done, endpoint.CodeChangeNotApplied)
+	})
+}
