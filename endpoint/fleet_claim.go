@@ -110,7 +110,7 @@ func (m *member) updateClaim() {
 		next := claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
 		if c := now.endpoint.Connection; c.Status.registered() {
 			next.Registration = c.ID
-		} else if m.Owned.Group == group && !m.created {
+		} else if m.Owned.Group == group && (!m.created || !v.exists) {
 			next.Registration = m.Owned.Registration
 		}
 		if earlier := m.Owned; !v.exists {
@@ -139,6 +139,15 @@ func (m *member) expireCreation(e EndpointSnapshot) {
 	case c.Registration == "" || m.specChanged():
 		m.Owned, m.created = c.withoutEndpoint(), m.created && m.createdAt.After(c.Unproven)
 	}
+}
+
+// mayHaveCreated returns the error of a removal that finds an endpoint which matches an expired claim.
+// Either the read that ended the claim was wrong, or somebody else has created the endpoint since.
+func mayHaveCreated(e EndpointSnapshot) error {
+	return advise(&Error{
+		Op: opDisconnect, Origin: OriginAzure, Resource: e.ID.String(), Err: ErrMismatch,
+		Found: "the private endpoint was not deleted, because it is unknown whether this fleet created it",
+	}, "if nobody needs the private endpoint, delete it[ with {Client.Disconnect}]")
 }
 
 // narrowClaim ties the claim of an earlier spec to its endpoint's network interface, once a read no

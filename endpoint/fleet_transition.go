@@ -154,6 +154,10 @@ func (f *fleet) afterRemoval(m *member) bool {
 			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
 			return true
 		}
+		if !cleaned.Unproven.IsZero() && !reregistered && m.situation().verdict(cleaned.Spec).described() {
+			m.err = mayHaveCreated(m.snapshot())
+			return false
+		}
 		if m.err = m.situation().requireCleanedUp(m.spec); m.err != nil {
 			return false
 		}

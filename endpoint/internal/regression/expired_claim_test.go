@@ -201,3 +201,37 @@ func TestRemoveSparesANeighborAfterAFailedCreationOverALeftover(t *testing.T) {
 		}
 	})
 }
+
+// The fleet re-creates an endpoint that was deleted in Azure, and the response is lost. The member gets
+// another cluster, and one read misses the new endpoint. The caller removes the member while the fleet
+// cleans up the first cluster. The removal reports that the endpoint remains.
+func TestRemoveDuringACleanupReportsTheEndpointOfALostRecreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet, moved := w.readyThenDeletedInAzure()
+		lossy := w.clientWithLostCreations()
+		for next := stepOnce(t, lossy, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) == 0; next = stepOnce(t, lossy, fleet) {
+			if next.IsZero() {
+				t.Fatal("the fleet creates nothing")
+			}
+			time.Sleep(time.Until(next))
+		}
+		check(t, fleet.Set(moved))
+		time.Sleep(5 * time.Minute)
+		w.missOnce(w.Spec)
+		for next := stepOnce(t, w.Client, fleet); !next.IsZero() && !fleet.Members()[0].Removing; next = stepOnce(t, w.Client, fleet) {
+			time.Sleep(time.Until(next))
+			reload(t, fleet)
+		}
+
+		fleet.Remove(moved.ID())
+		finishSaved(t, w.Client, fleet)
+		if fleet.Len() == 0 {
+			t.Fatalf("the removal reported success, but %s remain", w.remains())
+		}
+		if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v, want a mismatch", err)
+		}
+	})
+}

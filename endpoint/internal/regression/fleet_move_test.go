@@ -123,3 +123,52 @@ func TestErrorOfAFailedRecreationDoesNotClaimAnEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// A ready member that may not be replaced loses its endpoint in Azure. One list omits its registration,
+// and one creation gets a server error. When the member later moves to another cluster, the fleet deletes
+// the registration at the first cluster.
+func TestMoveWithoutReplacementsAfterOneIncompleteListDeletesTheOldRegistration(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			moved, _ := w.another(simulator.Cluster{})
+			w.activeService(moved)
+			fleet := fleetOf(t, w.Spec)
+			run(t, w.Client, fleet)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+
+			omitted, refused := false, false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPut && !refused {
+					refused = true
+					return answer(r, http.StatusServiceUnavailable, `{"error":{"code":"ServiceUnavailable","message":"try again"}}`)
+				}
+				response, err := w.Simulator.Do(r)
+				if err == nil && !omitted && r.Method == http.MethodGet && response.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+					omitted = true
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+				}
+				return response, err
+			})
+			fleet.LookNow()
+			if run(t, client, fleet); !omitted || !refused {
+				t.Fatal("the faults did not occur")
+			}
+			time.Sleep(time.Hour)
+
+			check(t, fleet.Set(moved))
+			run(t, w.Client, fleet)
+			check(t, fleet.Members()[0].Err)
+			fleet.Remove(moved.ID())
+			run(t, w.Client, fleet)
+			if time.Sleep(time.Hour); fleet.Len() > 0 {
+				t.Fatal(fleet.Members()[0].Err)
+			}
+			if left := w.remains(); left != "" {
+				t.Errorf("the move and the removal reported success, but %s remain", left)
+			}
+		})
+	}
+}
