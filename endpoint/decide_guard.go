@@ -36,7 +36,8 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	// Without access to the network interface, only the registration shows a dynamic address. If TiDB
 	// Cloud is done with it and the connection is still Pending, it may belong to a predecessor. So may
 	// the registration of a dead connection, if TiDB Cloud reports a problem with it.
-	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending || dead(e.ConnectionStatus) && e.suspect()
+	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending ||
+		dead(e.ConnectionStatus) && (e.suspect() || e.Connection.Status == StatusFailed)
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.Begun.unregister || e.alive()))
 	hidden := s.ServiceGone && e.alive() // the API key may have lost access to a cluster that still exists

@@ -15,7 +15,7 @@ func (r *run) findElsewhere(ctx context.Context) error {
 	// The cluster ID may be mistyped.
 	mistyped := r.goal.removes && r.ServiceGone && dead(e.ConnectionStatus) && !v.targets
 	// The registration here may be a leftover, and the alias may refer to a service with the same name.
-	ambiguous := aliasOf(e.ServiceID, now.service) && v.targets && (e.alive() || !e.Connection.Status.registered()) && (r.goal.removes || v.defect != defectNone)
+	ambiguous := aliasOf(e.ServiceID, now.service) && v.targets && (r.goal.removes || v.defect != defectNone)
 	if !mistyped && !ambiguous {
 		return nil
 	}

@@ -35,13 +35,16 @@ func (r *run) change(ctx context.Context) (attempted bool, err error) {
 		}
 	}
 	if r.outdatedRead() {
-		checked := r.endpoint.Snapshot()
+		checked, checkedAt := r.endpoint.Snapshot(), r.azureRead
 		if err := r.heed(ctx, func(ctx context.Context) error { return r.tolerate(ctx, r.endpoint.readAzure(ctx, addressSkipped)) }); err != nil {
 			return false, err
 		}
-		if now := r.endpoint.Snapshot(); r.blind() || !sameInAzure(checked, now) {
-			r.Unsure = true // read everything before the next change
-			return false, r.choose()
+		// A successor with the same custom interface name looks the same in this read.
+		reusable := !uniqueInterface(checked.NetworkInterfaceID) && time.Since(checkedAt) > r.client.confirmAfter()
+		if r.blind() || reusable || !sameInAzure(checked, r.endpoint.Snapshot()) {
+			err := r.choose()
+			r.decided = time.Time{} // the read was partial, so read everything before the next change
+			return false, err
 		}
 	}
 	if err := r.requireOwnerTag(ctx); err != nil {
@@ -58,7 +61,7 @@ func (r *run) needsAuthorization() bool {
 		return false
 	}
 	e := r.endpoint.Snapshot()
-	unlisted := r.goal.removes && e.alive() && !r.ReadOnly // a stale list may omit its registration
+	unlisted := r.goal.removes && e.ProvisioningState != "" && !r.Begun.unregister && !r.ReadOnly // a stale list may omit its registration
 	return r.Unchecked || unlisted || !e.Connection.Status.Acceptable()
 }
 

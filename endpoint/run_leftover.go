@@ -77,8 +77,10 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		registration = ""
 	}
 	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
+	// Without a service, a failed read leaves an empty snapshot.
+	unconfirmed := r.Begun.remove && r.Unproven || !r.Begun.remove && (confirming || r.ServiceGone)
 	switch {
-	case gone && (confirming || r.ServiceGone) && (!r.Begun.remove || r.Unproven): // without a service, a failed read leaves an empty snapshot
+	case gone && unconfirmed:
 		return "the last read did not show the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
 	case gone && registration == "":
 		return "the private endpoint has been deleted in Azure, and no registration was listed", false

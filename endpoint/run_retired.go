@@ -45,9 +45,6 @@ func (r *run) retire(registration string) {
 
 // deletedAt calls [Client.deletedAt] for what the run's last read shows.
 func (r *run) deletedAt(e EndpointSnapshot) time.Time {
-	if r.Begun.create && !uniqueInterface(e.NetworkInterfaceID) {
-		e.NetworkInterfaceID = "" // the run's new endpoint can have the interface name of its predecessor
-	}
 	return r.client.deletedAt(cmp.Or(r.outcome.oldest, time.Now()), e.Connection.ID, e.NetworkInterfaceID)
 }
 

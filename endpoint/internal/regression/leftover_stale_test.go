@@ -255,3 +255,33 @@ func TestInterruptedConfirmationClaimsNoDeletion(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is disconnected just after its acceptance, while Azure lags. The deletion fails, its operation
+// is too new to be read, and the next read is older than the endpoint. The deadline passes while TiDB Cloud
+// deletes the registration. The error must not say that the private endpoint has been deleted.
+func TestInterruptedDisconnectDoesNotClaimAnUnprovenDeletion(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		created, deleted := time.Now(), false
+		w.connectByHand(w.Spec)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Operations: 30 * time.Second, Steady: true}))
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			deleted = deleted || r.Method == http.MethodDelete
+			if deleted && readsEndpoint(r, w.Spec) && time.Since(created) < time.Minute {
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
+		defer cancel()
+		err := client.Disconnect(ctx, w.Spec, nil)
+		if time.Sleep(time.Hour); !errors.Is(err, context.DeadlineExceeded) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Fatalf("got %v, want a timeout and a remaining endpoint", err)
+		}
+		if strings.Contains(err.Error(), "has been deleted in Azure") {
+			t.Errorf("the private endpoint remains, but the error says: %v", err)
+		}
+	})
+}

@@ -3,6 +3,7 @@ package regression
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -119,6 +120,40 @@ func TestOneMissedReadKeepsTheClaimOfAnEndpointReadUnderAnEditedSpec(t *testing.
 		fleet.Remove(w.Spec.ID())
 		if finish(t, w.Client, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) != 0 {
 			t.Errorf("the member's own endpoint remains: %v", fleet.Members()[0].Err)
+		}
+	})
+}
+
+// The client disconnects an endpoint with a custom interface name and creates it again. The operation is too
+// new to be read, and one stale read shows the deleted endpoint. The creation then fails. CreateEndpoint
+// must not return the deleted endpoint as the result.
+func TestUnreadableCreationDoesNotReviveADeletedEndpointWithACustomInterface(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		w.connect(w.Spec)
+		replica, stale := w.rememberReady(), false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			stale = stale || r.Method == http.MethodPut
+			if body, ok := replica.bodies[r.URL.String()]; ok && stale && r.Method == http.MethodGet && time.Now().Before(replica.until) {
+				stale = !strings.Contains(r.URL.Path, "/networkInterfaces/")
+				return answer(r, http.StatusOK, body)
+			}
+			return w.Simulator.Do(r)
+		})
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		replica.lagFor(110 * time.Second)
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Operations: 30 * time.Second, Steady: true}))
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
+		ep, err := service.CreateEndpoint(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.ErrFailed, endpoint.ErrTemporary)
+		time.Sleep(time.Hour)
+		if state := w.Simulator.Snapshot().PrivateEndpoints[0].ProvisioningState; err == nil && state != "Succeeded" {
+			seen := ep.Snapshot()
+			t.Errorf("CreateEndpoint returns the deleted endpoint as %s and %s, and the new one is %s", seen.ProvisioningState, seen.ConnectionStatus, state)
 		}
 	})
 }

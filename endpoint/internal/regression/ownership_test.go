@@ -344,3 +344,22 @@ func TestResumedRemovalKeepsAWorkingEndpointOfAHiddenCluster(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is accepted and rejected at once, and TiDB Cloud does not list it yet. A read-only API key
+// cannot delete the registration, so Disconnect must not delete the private endpoint either.
+func TestReadOnlyKeyKeepsARejectedEndpointWhileTheListLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true}})
+		reader := w.client(w.Simulator.AddAPIKey(simulator.RoleProjectViewer, w.Simulator.Account().ProjectID), w.Simulator.Do)
+		w.connectByHand(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		err := reader.Disconnect(t.Context(), w.Spec, nil)
+		if !errors.Is(err, endpoint.ErrPermission) {
+			t.Fatal("Disconnect returns", err)
+		}
+		if w.deletions() > 0 {
+			t.Errorf("a read-only key deleted the private endpoint of a registration: %v", err)
+		}
+	})
+}

@@ -351,3 +351,45 @@ func TestDisconnectSparesAnAliasWhoseRegistrationIsNotListedYet(t *testing.T) {
 		})
 	}
 }
+
+// Two endpoint services have the same name, and the first has a leftover registration. Another team's
+// endpoint connects to the second by its alias, is registered there and is then rejected. Disconnect for
+// the first cluster must not delete it.
+func TestDisconnectOfALeftoverSparesADeadAliasThatIsRegisteredElsewhere(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		client := w.aliasOverALeftover()
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect returns %v, and has deleted the other cluster's endpoint; this remains: %s", err, w.remains())
+		}
+	})
+}
+
+// An endpoint with a static IP address fails its acceptance and is deleted in Azure. Another team uses the
+// name with another address, and is rejected. The role may not read network interfaces. The Failed
+// registration does not prove the address, so Disconnect must keep the other team's endpoint.
+func TestFailedLeftoverDoesNotProveTheAddressOfARejectedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs := w.Spec
+		w.Spec.PrivateIPAddress = "10.0.0.99"
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		address := w.createInAzure(theirs, w.ServiceID).PrivateIPAddress
+		check(t, w.Simulator.RejectConnection(theirs.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		err := w.withoutInterfaces().Disconnect(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect for %s has deleted the endpoint at %s, and returns %v", w.Spec.PrivateIPAddress, address, err)
+		}
+	})
+}
