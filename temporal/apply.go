@@ -10,8 +10,8 @@ import (
 )
 
 // apply makes the calls of each endpoint in their order. Refused are the members that the fleet does
-// not release, and those whose last specs it rejects: Set's validator has checked them, but maybe that
-// of another version. Unknown are the endpoints to remove or to release that the fleet does not have.
+// not release or remove, and those whose last specs it rejects: Set's validator has checked them, but maybe
+// that of another version. Unknown are the endpoints to remove or to release that the fleet does not have.
 func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []EndpointID) {
 	flat, byKey := c.flat(), c.sequences()
 	p := player{fleet: fleet, unknown: map[*sequence]bool{}}
@@ -23,8 +23,13 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	}
 	p.play(p.all)
 	refused = append(setPossible(fleet, flat.Set), p.kept...)
+	set, _ := flat.about()
 	for _, s := range p.all {
-		if p.unknown[s] {
+		switch {
+		case !p.unknown[s]:
+		case s.skipped != nil && !set[key(s.id)]:
+			refused = append(refused, notRemoved(*s.skipped))
+		default:
 			unknown = append(unknown, s.id)
 		}
 	}
@@ -57,8 +62,7 @@ type player struct {
 	kept    []Member // in spite of a Release
 }
 
-// repeatLostStep makes the calls that the earliest lost step took, and then saves and loads the fleet.
-// A fleet assumes only for a loaded removal that a lost step may have begun it.
+// repeatLostStep makes the calls that the earliest lost step took, and then reloads the fleet.
 func (p *player) repeatLostStep() {
 	// A Release has replaced its endpoint's earlier calls, which may have freed an IP address for the lost step.
 	p.release(starting(p.all, callRelease))
@@ -71,6 +75,11 @@ func (p *player) repeatLostStep() {
 	for _, s := range taken {
 		s.skipLostStep()
 	}
+	p.reload()
+}
+
+// reload saves and loads the fleet, which assumes only for a loaded removal that a lost step may have begun it.
+func (p *player) reload() {
 	if data, err := p.fleet.MarshalJSON(); err == nil { // otherwise the step fails when it saves the fleet
 		_ = p.fleet.UnmarshalJSON(data) // it accepts what MarshalJSON returns
 	}
@@ -103,7 +112,7 @@ func (p *player) play(all []*sequence) (last []*sequence) {
 			continue
 		}
 		for _, s := range early { // skip these specs, because other members keep their IP addresses
-			s.next()
+			s.skip()
 		}
 	}
 }
@@ -124,7 +133,13 @@ func (p *player) take(all []*sequence) (ids []EndpointID) {
 	return ids
 }
 
-func (p *player) remove(all []*sequence) { p.fleet.Remove(p.take(all)...) }
+func (p *player) remove(all []*sequence) {
+	p.fleet.Remove(p.take(all)...)
+	// The earliest of maxLost steps may stand for several, so a step may have run before the next Set.
+	if slices.ContainsFunc(starting(all, callSet), func(s *sequence) bool { return s.lostSteps() >= maxLost }) {
+		p.reload()
+	}
+}
 
 func (p *player) release(all []*sequence) {
 	p.fleet.Release(p.take(all)...)
@@ -174,5 +189,16 @@ func setPossible(fleet *endpoint.Fleet, specs []endpoint.Spec) (refused []Member
 func refusedMember(spec endpoint.Spec, err error) Member {
 	member := Member{EndpointID: spec.EndpointID, NodeGroup: spec.NodeGroup, Spec: spec}
 	member.setError(err)
+	return member
+}
+
+// notRemoved reports a Remove that found no member because the Set before it was skipped.
+func notRemoved(spec endpoint.Spec) Member {
+	member := refusedMember(spec, &endpoint.Error{
+		Op: "remove endpoint", Resource: spec.EndpointID.String(), Err: endpoint.ErrConflict,
+		Found:  "a step whose result is lost may have created it, but the fleet could not restore its spec because another endpoint requests the IP address " + spec.PrivateIPAddress,
+		Remedy: "if the endpoint exists in Azure, free the IP address in the fleet, and call Set with this member's spec and then Remove; otherwise call Release",
+	})
+	member.Removing = true
 	return member
 }

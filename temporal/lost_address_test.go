@@ -1,7 +1,10 @@
 package temporal
 
 import (
+	"errors"
+	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -69,6 +72,83 @@ func TestRemoveAfterALostCreationAndAReleaseOfTheFormerAddressHolder(t *testing.
 		d.must(err)
 		if d.privateEndpoints() > 0 && len(members) == 0 {
 			t.Errorf("the private endpoint remains, Members is empty, and the status is %q", d.status(time.Time{}))
+		}
+	})
+}
+
+// loseSteps loses steps that each take a call for another endpoint, before they send a request.
+func (d *drivenFleet) loseSteps(n int) {
+	for i := range n {
+		d.accept(change{Remove: []EndpointID{spec(fmt.Sprint("stranger-", i)).ID()}})
+		d.begin()
+		d.lose()
+	}
+}
+
+// Set moves an IP address to a new member, whose endpoint a lost step creates. Remove deletes that
+// endpoint, however many more steps are lost.
+func TestRemoveAfterALostCreationAndManyLostSteps(t *testing.T) {
+	t.Parallel()
+	for n := range 2 * maxLost {
+		synctest.Test(t, func(t *testing.T) {
+			d := drive(t)
+			mistyped := d.staticSpec()
+			mistyped.EndpointID.Name, mistyped.NodeGroup = "mistyped", endpoint.NodeGroupID{Cluster: "404"}
+			d.setSpec(mistyped)
+			d.settle()
+			mistyped.PrivateIPAddress = ""
+			d.setSpec(mistyped)
+			d.setSpec(d.staticSpec())
+			if d.end(d.attempt(), true); d.privateEndpoints() != 1 {
+				t.Fatal("the step did not create the endpoint")
+			}
+			d.remove()
+			d.loseSteps(n)
+			if d.settle(); d.privateEndpoints() > 0 {
+				t.Errorf("after %d more lost steps, the private endpoint remains", n)
+			}
+		})
+	}
+}
+
+// A lost step creates an endpoint with an IP address that a discarded spec had freed. The fleet cannot
+// repeat that Set, so it reports the removal as failed. The remedy in the error deletes the endpoint.
+func TestRemoveAfterASkippedSetOfALostStepFails(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		mistyped := d.staticSpec()
+		mistyped.EndpointID.Name = "mistyped"
+		mistype := func(clusters ...string) {
+			for _, mistyped.NodeGroup.Cluster = range clusters {
+				d.setSpec(mistyped)
+			}
+		}
+		freeAddress := func() {
+			dynamic := mistyped
+			dynamic.PrivateIPAddress = ""
+			d.setSpec(dynamic)
+		}
+		mistype("401", "402", "403")
+		freeAddress()
+		d.setSpec(d.staticSpec())
+		if d.end(d.attempt(), true); d.privateEndpoints() != 1 {
+			t.Fatal("the step did not create the endpoint")
+		}
+		d.remove()
+		mistype("404", "405", "406")
+		d.settle()
+		members, err := d.members(MembersFilter{})
+		d.must(err)
+		failed := members[len(members)-1]
+		if !failed.EndpointID.Equal(d.ids[0]) || !failed.Removing || !errors.Is(failed.Err(), endpoint.ErrConflict) {
+			t.Fatalf("%d private endpoints remain, and the last member is %s: %s", d.privateEndpoints(), failed.EndpointID.Name, failed.Error)
+		}
+		freeAddress()
+		d.setSpec(failed.Spec)
+		d.remove()
+		if d.settle(); d.privateEndpoints() > 0 || len(d.Refused) > 0 {
+			t.Errorf("%d private endpoints remain: %+v", d.privateEndpoints(), d.Refused)
 		}
 	})
 }

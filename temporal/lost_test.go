@@ -11,19 +11,22 @@ import (
 )
 
 // A lost step deletes the private endpoint, and then Set cancels the removal. The fleet finishes the
-// deletion and creates the endpoint again.
+// deletion and creates the endpoint again, however many more steps are lost.
 func TestSetAfterALostRemovalRecreatesTheEndpoint(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		d := connected(t)
-		d.loseDeletion()
-		d.newWorker(d.clouds.Simulator.Do)
-		time.Sleep(5 * time.Minute)
-		d.setSpec(d.clouds.Spec)
-		if d.settle(); d.Last.Step.Ready != 1 {
-			t.Errorf("the endpoint is not ready: %s", d.Last.Message)
-		}
-	})
+	for n := range 2 * maxLost {
+		synctest.Test(t, func(t *testing.T) {
+			d := connected(t)
+			d.loseDeletion()
+			d.newWorker(d.clouds.Simulator.Do)
+			time.Sleep(5 * time.Minute)
+			d.setSpec(d.clouds.Spec)
+			d.loseSteps(n)
+			if d.settle(); d.Last.Step.Ready != 1 {
+				t.Errorf("after %d more lost steps, the endpoint is not ready: %s", n, d.Last.Message)
+			}
+		})
+	}
 }
 
 // A lost step deletes the private endpoint, Set cancels the removal, and reads lag for a minute. The

@@ -19,8 +19,8 @@ const (
 	callLost = "|"
 )
 
-// These bound the specs and the consecutive lost steps of a sequence, so that the pending changes stop
-// growing while no step finishes.
+// These bound the specs and the lost steps of a sequence, so that the pending changes stop growing
+// while no step finishes. Beyond maxLost, the earliest lost steps count as one.
 const (
 	maxSpecs = 6
 	maxLost  = 4
@@ -33,6 +33,7 @@ type sequence struct {
 	calls     string
 	specs     []endpoint.Spec // one for each callSet
 	withdrawn bool            // a Release has superseded a Set
+	skipped   *endpoint.Spec  // a lost step took this spec, but it could not be set again
 }
 
 // add appends a call, unless it changes nothing. Only callSet has a spec.
@@ -45,8 +46,9 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)
-	case call == callRemove && repeats:
-	case call == callRemove || !strings.HasSuffix(s.calls, strings.Repeat(callLost, maxLost)):
+	case call == callLost: // dropping the earliest keeps all sequences aligned at their ends
+		s.calls = strings.Replace(s.calls+call, callLost, "", max(0, s.lostSteps()+1-maxLost))
+	case !repeats:
 		s.calls += call
 	}
 }
@@ -100,10 +102,17 @@ func (s *sequence) continuesAfterLoss() bool {
 	return strings.Contains(strings.TrimRight(s.calls, callLost), callLost)
 }
 
+// skip takes the first call out of the sequence without making it.
+func (s *sequence) skip() {
+	if call, spec := s.next(); call == callSet && s.lostSteps() > 0 {
+		s.skipped = &spec
+	}
+}
+
 // skipLostStep takes the first lost step and the calls before it out of the sequence.
 func (s *sequence) skipLostStep() {
-	for call := ""; call != callLost; {
-		call, _ = s.next()
+	for steps := s.lostSteps(); s.lostSteps() == steps; {
+		s.skip()
 	}
 }
 
