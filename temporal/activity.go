@@ -23,8 +23,8 @@ type Resolve func(ctx context.Context, key string) (*endpoint.Client, error)
 
 // The types of the activity's errors, as Temporal shows them.
 const (
-	// ErrorTypeRateLimited means that the API key has no request left. Temporal tries
-	// again when the limit resets.
+	// ErrorTypeRateLimited means that the API key has no request left. Only workers of earlier
+	// releases return it. A step reports the rate limit in [Status].LimitedUntil instead.
 	ErrorTypeRateLimited = "RateLimited"
 	// ErrorTypeCredentials means that the worker could not resolve the key. Temporal
 	// tries again.
@@ -133,23 +133,16 @@ func (a *activities) step(ctx context.Context, in stepInput) (stepOutput, error)
 		return stepOutput{}, credentialsError(in.Config.Key, "Resolve took longer than Config.HeartbeatTimeout; the next attempt will use the client that Resolve returned")
 	}
 	working, done := alive(ctx, in.Config.HeartbeatTimeout/3)
+	defer done()
 	step, err := client.StepFleet(working, fleet, &endpoint.StepFleetOptions{
 		Reserve: in.Config.Reserve, LookAgainAfter: in.Config.LookAgainAfter, MaxDuration: in.Config.MaxStep,
 		Resumed: in.Resumed || activity.GetInfo(ctx).Attempt > 1,
 	})
-	done()
-	switch {
-	case err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded):
+	if err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
 		return stepOutput{}, stateError(err)
-	case err == nil && step.Requests == 0 && !step.LimitedUntil.IsZero() && !step.Next.Before(step.LimitedUntil):
-		return stepOutput{}, temporal.NewApplicationErrorWithOptions("the API key has reached its rate limit for this minute", ErrorTypeRateLimited, temporal.ApplicationErrorOptions{
-			NextRetryDelay: max(time.Until(step.LimitedUntil), time.Millisecond),
-		})
 	}
 	out, err := output(fleet, moved(step, skew), refused, began)
-	if len(in.Changes) > 0 {
-		out.Unknown = unknown[:min(len(unknown), maxUnknown)]
-	}
+	out.Unknown = unknown[:min(len(unknown), maxUnknown)]
 	if in.Config.SearchAttributes {
 		out.NoAttributes = a.checkAttributes(ctx)
 		out.Attributes = out.NoAttributes == ""

@@ -3,6 +3,7 @@ package temporal
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -70,8 +71,8 @@ func runOn(t *testing.T, a *activities, in stepInput) (out stepOutput, err error
 	return out, err
 }
 
-// A key without a request left is the time of the reset: in the result of the step that
-// learns it, and in the error of a step that cannot begin. No step waits for it.
+// At the rate limit, a step returns the time of the reset, whether or not its worker knew of the limit.
+// No step waits for the reset.
 func TestStepTellsTheRateLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -86,23 +87,45 @@ func TestStepTellsTheRateLimit(t *testing.T) {
 				break
 			}
 		}
-		resolve := func(context.Context, string) (*endpoint.Client, error) { return client, nil }
-		_, err := run(t, resolve, stepInput{Changes: changes{{Set: []endpoint.Spec{wanted}}}})
-		var failed *temporal.ApplicationError
-		if !errors.As(err, &failed) || failed.Type() != ErrorTypeRateLimited || failed.NonRetryable() {
-			t.Fatalf("error %v", err)
-		}
-		if delay := failed.NextRetryDelay(); delay <= 0 || delay > time.Minute {
-			t.Errorf("try again after %v", delay)
-		}
 		fresh, _ := newClients(t, sim)
-		resolve = func(context.Context, string) (*endpoint.Client, error) { return fresh, nil }
-		out, err := run(t, resolve, stepInput{Changes: changes{{Set: []endpoint.Spec{wanted}}}})
-		if err != nil || !out.Step.LimitedUntil.After(start) || out.Step.Next.Before(out.Step.LimitedUntil) {
-			t.Errorf("error %v, %+v", err, out.Step)
+		for _, worker := range []*endpoint.Client{client, fresh} {
+			resolve := func(context.Context, string) (*endpoint.Client, error) { return worker, nil }
+			out, err := run(t, resolve, stepInput{Changes: changes{{Set: []endpoint.Spec{wanted}}}})
+			if err != nil || !out.Step.LimitedUntil.After(start) || out.Step.Next.Before(out.Step.LimitedUntil) {
+				t.Errorf("error %v, %+v", err, out.Step)
+			}
 		}
 		if took := time.Since(start); took != 0 {
 			t.Errorf("the steps took %v", took)
+		}
+	})
+}
+
+// A step creates a private endpoint just before the rate limit resets, and sends no request to TiDB Cloud.
+// The fleet records the creation, so Remove deletes the endpoint even after its spec has changed.
+func TestStepAtTheRateLimitKeepsItsResult(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d, other := drive(t), spec("other")
+		read := func() { _, _ = d.worker.Reconcile(t.Context(), other, nil) } // only uses up requests
+		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{
+			Cloud: "azure", Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: 10 * time.Second,
+		}))
+		read()
+		time.Sleep(49 * time.Second)
+		d.setSpec(d.clouds.Spec)
+		time.Sleep(time.Until(d.stepOnce().Next))
+		for range requestsPerMinute {
+			read()
+		}
+		d.setSpec(other)
+		if step := d.stepOnce(); step.Requests > 0 || step.LimitedUntil.IsZero() || d.privateEndpoints() != 1 {
+			t.Fatalf("the test is invalid: %d private endpoints after %+v", d.privateEndpoints(), step)
+		}
+		d.setSpec(d.staticSpec())
+		d.remove()
+		if d.settle(); d.privateEndpoints() > 0 {
+			t.Errorf("the fleet's own endpoint remains: %s", d.Last.Message)
 		}
 	})
 }
