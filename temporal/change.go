@@ -76,10 +76,11 @@ func (c changes) supersede(another change) changes {
 	set, removed := another.about()
 	released := idSet(another.Release)
 	superseded := func(id EndpointID) bool { k := key(id); return set[k] || removed[k] || released[k] }
+	if earlier := c.flat(); !another.LookAll { // a check of all endpoints replaces earlier checks only
+		another.Look, another.LookAll = slices.Concat(earlier.Look, another.Look), earlier.LookAll
+	}
 	var all changes
 	for _, one := range c {
-		another.LookAll = another.LookAll || one.LookAll
-		another.Look = slices.Concat(one.Look, another.Look)
 		if gone := idSet(one.Release); len(gone) > 0 { // only Order has such a Remove, as a worker may not know Release
 			another.Remove = without(another.Remove, func(id EndpointID) bool { return gone[key(id)] })
 		}
@@ -92,9 +93,7 @@ func (c changes) supersede(another change) changes {
 			all = append(all, left)
 		}
 	}
-	if slices.SortFunc(another.Look, func(a, b EndpointID) int { return strings.Compare(key(a), key(b)) }); another.LookAll {
-		another.Look = nil
-	}
+	slices.SortFunc(another.Look, func(a, b EndpointID) int { return strings.Compare(key(a), key(b)) })
 	another.Look = slices.CompactFunc(another.Look, EndpointID.Equal)
 	return append(all, another)
 }

@@ -39,3 +39,30 @@ func TestRestartFleetDoesNotRepeatARejectedRemoval(t *testing.T) {
 		}
 	})
 }
+
+// A pending check of all endpoints does not repeat a rejected removal, so it must not swallow a later
+// LookNow that does.
+func TestLookNowWithAnIDAfterACheckOfAll(t *testing.T) {
+	t.Parallel()
+	bothWays(t, "lost", func(t *testing.T, lost bool) {
+		d := drive(t)
+		theirs := d.clouds.Spec
+		theirs.PrivateIPAddress = "10.0.0.50"
+		_, err := d.clouds.Client.Connect(t.Context(), theirs, nil)
+		d.must(err)
+		d.setSpec(d.staticSpec())
+		d.remove()
+		if d.settle(); d.Last.Step.Failed != 1 {
+			t.Fatalf("the removal was not rejected: %s", d.Last.Message)
+		}
+		d.must(d.clouds.Client.Disconnect(t.Context(), theirs, nil))
+		d.accept(change{LookAll: true})
+		d.accept(change{Look: d.ids})
+		if lost {
+			d.loseSteps(1)
+		}
+		if d.settle(); d.Last.Step.Failed != 0 {
+			t.Errorf("the removal was not repeated: %s", d.Last.Message)
+		}
+	})
+}
