@@ -166,6 +166,9 @@ type MembersFilter struct {
 	// number to return. A Limit of 0 means 1,000, some half of what a reply of Temporal
 	// holds. Less than zero means 0. Long errors may make the list shorter than Limit: go on
 	// after its last endpoint until it is empty.
+	//
+	// Adding or removing an endpoint shifts later pages. To detect that, start each page at the last
+	// endpoint of the previous page, and start over if the page begins with another endpoint.
 	Skip, Limit int
 }
 

@@ -69,14 +69,22 @@ func restartFleet(ctx context.Context, fleets *temporal.Client, key string) erro
 }
 
 // allMembers returns all endpoints of a fleet. Members returns one page per call.
+// The pages overlap by one endpoint, which reveals a change that has shifted them.
 func allMembers(ctx context.Context, fleets *temporal.Client, key string) ([]temporal.Member, error) {
 	var all []temporal.Member
 	for {
-		page, err := fleets.Members(ctx, key, &temporal.MembersFilter{Skip: len(all)})
-		if err != nil || len(page) == 0 {
-			return all, err
+		last := max(len(all)-1, 0)
+		page, err := fleets.Members(ctx, key, &temporal.MembersFilter{Skip: last})
+		switch {
+		case err != nil:
+			return nil, err
+		case len(all) > 0 && (len(page) == 0 || !page[0].EndpointID.Equal(all[last].EndpointID)):
+			all = nil // start over
+		case last+len(page) == len(all):
+			return all, nil
+		default:
+			all = append(all[:last], page...)
 		}
-		all = append(all, page...)
 	}
 }
 
