@@ -33,6 +33,9 @@ func (e *Endpoint) Accept(ctx context.Context, _ *AcceptOptions) (err error) {
 	return nil
 }
 
+// acceptedFor is how long a read of Azure remains valid before a registration request, and during it.
+const acceptedFor = time.Minute
+
 // register registers the endpoint with TiDB Cloud.
 func (e *Endpoint) register(ctx context.Context) error {
 	client, group, sent := e.service.client, e.service.group, time.Now()
@@ -40,16 +43,18 @@ func (e *Endpoint) register(ctx context.Context) error {
 		EndpointID:       e.id.String(),
 		PrivateIPAddress: e.Snapshot().PrivateIPAddress,
 	}, nil)
-	if err == nil {
-		e.setConnection(newConnection(wire))
-		e.identify(false)
-		client.reinstate(e.Snapshot().NetworkInterfaceID, sent)
-		return nil
-	}
 	if !rejected(err) {
 		e.mu.Lock()
 		e.known.registered = true // it may have been carried out, so Unregister must not trust one list
 		e.mu.Unlock()
+	}
+	if err == nil {
+		e.setConnection(newConnection(wire))
+		if time.Since(sent) <= acceptedFor { // a delayed request may have registered a successor
+			e.identify(false)
+		}
+		client.reinstate(e.Snapshot().NetworkInterfaceID, sent)
+		return nil
 	}
 	// The reply may be lost, or another program may have registered the endpoint:
 	// the connection that TiDB Cloud lists decides. If the list cannot be read

@@ -114,6 +114,24 @@ func (id identity) restrict(g goal) goal {
 	return g
 }
 
+// sparingLaterRegistrations returns a goal that does not delete what has replaced the caller's registration,
+// or the one that the call read first.
+func sparingLaterRegistrations(g goal, first Connection) goal {
+	rules := g.rules
+	g.rules = func(spec Spec, now situation) (Action, error) {
+		action, err := rules(spec, now)
+		switch c := now.endpoint.Connection; {
+		case action != ActionUnregister || c.ID == now.recorded || now.Begun.unregister:
+		case c.Status == StatusDiscovered && now.recorded != "":
+			return ActionNone, nil // deleting it would disconnect an endpoint that can still be accepted
+		case !first.Status.Acceptable() && c.ID != first.ID:
+			return ActionNone, nameReused(now.endpoint, "was registered again after registration "+first.ID+" was deleted")
+		}
+		return action, err
+	}
+	return g
+}
+
 // nameReused returns the error for a call that has found a successor of its endpoint.
 func nameReused(e EndpointSnapshot, how string) error {
 	return advise(&Error{

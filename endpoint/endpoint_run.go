@@ -17,6 +17,7 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if goal.registrationOnly {
 		run.recorded, run.Unproven = known.registration, known.registered || last.Connection.Status.registered() || last.alive()
+		run.goal = sparingLaterRegistrations(run.goal, e.Snapshot().Connection)
 	}
 	if err == nil {
 		err = run.finish(ctx)

@@ -27,6 +27,7 @@ func (r *run) act(ctx context.Context, action Action) error {
 		r.retire(before.Connection.ID)
 		// Only a registered endpoint can be ready, so the interface need not be saved.
 		r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
+		r.endpoint.doubtIfDeleted(time.Now())
 	}
 	if err == nil {
 		if r.Refused = (doubt{}); (action == ActionCreateEndpoint || action == ActionAccept) && r.Begun.has(action) {
@@ -142,6 +143,7 @@ func operationFailed(err error) bool {
 
 func (r *run) accept(ctx context.Context) error {
 	r.begin(ActionAccept)
+	sent := time.Now()
 	if err := r.endpoint.register(ctx); err != nil {
 		// The cluster may have been paused since the run found it. If that cannot be read, the
 		// rejection is reported as it is.
@@ -150,8 +152,8 @@ func (r *run) accept(ctx context.Context) error {
 	}
 	r.pair(pair(r.endpoint.Snapshot()))
 	r.tell(StepAccept, r.endpoint.id.String(), r.endpoint.Snapshot().Connection.Status.String(), "")
-	if r.endpoint.Snapshot().Connection.Status != StatusPending {
-		return r.refreshAzure(ctx) // another client has accepted it
+	if r.endpoint.Snapshot().Connection.Status != StatusPending || time.Since(sent) > acceptedFor {
+		return r.refreshAzure(ctx) // another client has accepted it, or may have reused its name
 	}
 	return nil
 }

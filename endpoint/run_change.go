@@ -100,7 +100,7 @@ func (r *run) late() bool {
 	case r.startsReplacement():
 		return true // even the last read of the confirmation may have been delayed between the two clouds
 	case r.Action == ActionAccept:
-		return age > time.Minute // registrations routinely wait for the rate limit
+		return age > acceptedFor // registrations routinely wait for the rate limit
 	case r.Action == ActionCreateEndpoint && e.ProvisioningState == "":
 		return false // beginCreate reads the endpoint itself
 	case r.Action == ActionUnregister && e.onlyRegistered() && r.situation().orphaned():

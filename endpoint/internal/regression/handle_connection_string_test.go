@@ -242,3 +242,26 @@ func TestNoConnectionStringLongAfterADisconnectAndHalfARead(t *testing.T) {
 		})
 	}
 }
+
+// Delete has deleted the private endpoint and is still running, while Azure's reads lag by 75 seconds.
+// Another goroutine must not get a connection string from the same Endpoint.
+func TestNoConnectionStringWhileDeleteIsRunning(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		deleted := make(chan error, 1)
+		go func() { deleted <- ep.Delete(t.Context(), nil) }() //nolint:staticcheck // deprecated, but still supported
+		time.Sleep(time.Minute)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
+			t.Error("the private endpoint has not been deleted yet")
+		}
+		_, err = ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		check(t, <-deleted)
+		if wantNilOr(t, err, endpoint.CodeNotReady); err == nil {
+			t.Error("the endpoint that the client has deleted has a connection string")
+		}
+	})
+}

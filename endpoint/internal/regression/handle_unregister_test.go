@@ -1,0 +1,105 @@
+package regression
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// An audit finds a registration without a private endpoint, and its owner then replaces the endpoint. The
+// cleanup runs at the same time, and its comparison of the registration's ID succeeds.
+// Unregister must delete nothing but that registration, so the owner must get a working endpoint.
+func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
+	t.Parallel()
+	for name, lag := range map[string]time.Duration{"the registration is being deleted": 0, "a stale read shows the registration": 100 * time.Second} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			orphan := w.connect(w.Spec).Connection.ID
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			findings := w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings
+			if len(findings) != 1 || !slices.Equal(findings[0].SafeToDelete, []endpoint.Origin{endpoint.OriginTiDBCloud}) {
+				t.Fatal("the audit does not find the registration:", findings)
+			}
+			replica := w.remember(func(client *endpoint.Client) { w.handle(client) })
+
+			spec, replaced := w.Spec, make(chan error, 1)
+			spec.MaxReplacements = 1
+			go func() {
+				_, err := w.process().Connect(t.Context(), spec, nil)
+				replaced <- err
+			}()
+			for w.stateOf(orphan) != "DELETING" {
+				time.Sleep(time.Second)
+			}
+			if replica.lagFor(lag); lag > 0 {
+				time.Sleep(lag - 5*time.Second)
+			}
+
+			ep := w.handle(replica.process())
+			if ep.Snapshot().Connection.ID != findings[0].Connection.ID {
+				t.Fatal("the registration has changed")
+			}
+			err := ep.Unregister(t.Context(), nil)
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if connectErr := <-replaced; connectErr != nil || w.registrations() == 0 {
+				t.Errorf("Unregister returns %v, and has broken the replacement: %v", err, connectErr)
+			}
+		})
+	}
+}
+
+// A private endpoint was re-created after it was registered. As the error advises, the caller unregisters it in
+// order to accept it again. Unregister runs out of time and is called again. Like an uninterrupted call, it
+// must keep the DISCOVERED entry of the new endpoint, whose deletion would disconnect that endpoint for good.
+func TestResumedUnregisterSparesTheRecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, pause := range map[string]time.Duration{"at once": 0, "ten minutes later": 10 * time.Minute} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			ep := w.handle(w.Client)
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			if err := ep.Unregister(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) {
+				t.Fatal("Unregister was not interrupted:", err)
+			}
+			time.Sleep(pause)
+			check(t, ep.Unregister(t.Context(), nil))
+			if status := w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus; status != "Pending" {
+				t.Errorf("the re-created endpoint is %s, so it cannot be accepted", status)
+			}
+		})
+	}
+}
+
+// TiDB Cloud throttles Accept for minutes, and the retry registers another team's endpoint, which has taken the
+// name in another subnet. One read of Azure later misses that endpoint. Unregister on the first team's
+// Endpoint must spare the working connection.
+func TestUnregisterAfterAThrottledAcceptAndOneMissedRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		ep, accepted := w.deleteDuringAThrottledAccept()
+		w.createInAzure(theirs, w.ServiceID)
+		wantNilOr(t, <-accepted, endpoint.ErrMismatch)
+		seen := w.connect(theirs)
+		w.missOnce(theirs)
+		err := ep.Unregister(t.Context(), nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}
