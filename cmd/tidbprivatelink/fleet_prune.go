@@ -8,10 +8,8 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -124,7 +122,7 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 		items = r.planMembers(ctx)
 	}
 	for _, item := range append(items, r.planTargets(ctx)...) {
-		if item.err != nil || len(item.plan.Actions) > 0 {
+		if item.err != nil || len(item.plan.Actions) > 0 || len(item.plan.Warnings) > 0 {
 			text.WriteString(item.text(r.session.words))
 		}
 	}
@@ -157,22 +155,6 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 // errNotPruned keeps an old endpoint working if the entry that replaces it has failed.
 var errNotPruned = errors.New("not deleted, because a listed endpoint could not be connected; fix that endpoint and run the command again")
 
-// waitForCurrentTags waits until Azure's reads show every handover that preceded the run, so that the
-// check before each deletion sees it. It does not wait if that could make the deletions time out.
-func (r *fleetRun) waitForCurrentTags(ctx context.Context) {
-	span := r.session.real(confirmAfter)
-	wait := span - time.Since(r.started)
-	if wait <= 0 {
-		return
-	}
-	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < wait+span {
-		r.warnings = append(r.warnings, "--timeout was too short to rule out stale reads of the ownership tags; use 5 minutes or more")
-		return
-	}
-	r.session.progress.say("confirm", "waiting up to 2 minutes before deleting, to rule out stale reads of the ownership tags")
-	_ = pipeline.Sleep(ctx, wait) // if the context has ended, every deletion is skipped with its error
-}
-
 // delete deletes the targets, unless skip is set.
 func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblems) []deletionView {
 	if !r.options.deletes() {
@@ -192,9 +174,6 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 		} else if _, known := groups[group]; !known {
 			groups[group] = r.session.nodeGroupID(ctx, group)
 		}
-	}
-	if !skip && r.deletions.Deletions() > 0 {
-		r.waitForCurrentTags(ctx)
 	}
 	r.session.progress.count(len(targets), "deleted")
 	defer r.session.progress.total()

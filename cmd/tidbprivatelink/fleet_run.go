@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -106,11 +108,25 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 	d, rows := &document{cluster: r.cluster()}, [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
 	view := fleetView{Endpoints: []memberView{}}
 	snapshots, errs := r.connect(ctx, &problems)
-	unconnected := 0
+	if r.deletions.Deletions() > 0 && cmp.Or(errs...) == nil {
+		r.waitForCurrentReads(ctx)
+		broken := r.recheck(ctx)
+		for _, i := range slices.Sorted(maps.Keys(broken)) {
+			snapshots[i], errs[i] = endpoint.EndpointSnapshot{ID: snapshots[i].ID}, broken[i]
+			r.report(r.file.where(i), errs[i], &problems)
+		}
+	}
+	if ctx.Err() == nil {
+		clear(r.session.described) // a cluster may have been paused or resumed since the plan read it
+	}
+	unconnected, byOutage := 0, map[string][]string{}
 	for i, snapshot := range snapshots {
 		service := endpoint.ServiceSnapshot{NodeGroup: r.members[i].Spec.NodeGroup}
 		if errs[i] == nil {
 			service = r.session.connectedService(ctx, service.NodeGroup, snapshot)
+			for _, outage := range outageWarning(service, snapshot) {
+				byOutage[outage] = append(byOutage[outage], snapshot.ID.Name)
+			}
 		}
 		member := memberView{viewEndpointAt(service, snapshot), r.session.words.failure(located(r.file.where(i), errs[i]))}
 		status := member.State
@@ -120,6 +136,9 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 		}
 		view.Endpoints, d.names = append(view.Endpoints, member), append(d.names, member.ID)
 		rows = append(rows, []string{snapshot.ID.Name, status, snapshot.PrivateIPAddress, hostAndPort(snapshot.Connection)})
+	}
+	for _, outage := range slices.Sorted(maps.Keys(byOutage)) {
+		r.warn(byOutage[outage], outage, "check the cluster in the TiDB Cloud console")
 	}
 	var summary []string
 	if unconnected > 0 {
@@ -188,9 +207,14 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 	return snapshots, errs
 }
 
-// record counts the result of one endpoint, and prints its error unless it repeats an earlier one.
+// record counts and reports the result of one endpoint.
 func (r *fleetRun) record(at location, err error, problems *entryProblems) {
 	r.session.progress.counted(err == nil)
+	r.report(at, err, problems)
+}
+
+// report adds an error, which may be nil, to problems, and prints it unless it repeats an earlier one.
+func (r *fleetRun) report(at location, err error, problems *entryProblems) {
 	if problems.add(at, err) {
 		r.session.progress.say("fleet", resourceIDs.ReplaceAllString(r.session.words.failure(located(at, err)).String(), "$1"))
 	}
