@@ -38,7 +38,7 @@ apply your tags instead, pass --update-tags.`,
 			flags.BoolVar(&dryRun, "dry-run", false, "Show planned changes without applying them (exit code 3 if there are any)")
 		},
 		cluster: &n,
-		listed:  n.endpointNamesWith(&w),
+		listed:  n.endpointNames(&w),
 		named:   n.newNamed(&w),
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			spec, err := n.findOrNew(ctx, s, w, args[0])

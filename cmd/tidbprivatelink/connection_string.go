@@ -88,7 +88,7 @@ because command-line arguments are visible in the process list.`,
 		flags:   f.register,
 		check:   f.check,
 		cluster: &f.names,
-		listed:  f.endpointNames,
+		listed:  f.endpointNames(&wish{}),
 		named:   f.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			ep, service, err := f.existing(ctx, s, args[0])

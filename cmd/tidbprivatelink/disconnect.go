@@ -70,7 +70,7 @@ group, and otherwise prints a warning. A subnet saved in a profile is not used f
 			return nil
 		},
 		cluster: &n,
-		listed:  n.endpointNamesWith(&w),
+		listed:  n.endpointNames(&w),
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			n.warnOfOverriddenFlags(s, w, args[0])

@@ -100,7 +100,7 @@ func TestOffered(t *testing.T) {
 			s.defaults = d
 			var n names
 			found := map[string]bool{}
-			for _, line := range n.endpointNames(t.Context(), s) {
+			for _, line := range n.endpointNames(&wish{})(t.Context(), s) {
 				text, state, _ := strings.Cut(line, "\t")
 				spec, err := n.find(t.Context(), s, wish{}, text)
 				if err != nil {

@@ -54,7 +54,7 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 			return nil
 		},
 		cluster: &n,
-		listed:  n.endpointNamesWith(&w),
+		listed:  n.endpointNames(&w),
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			spec, err := n.find(ctx, s, w, args[0])

@@ -56,13 +56,9 @@ func (a *app) offerFlag(find func(ctx context.Context, s *session) []string) cob
 	}
 }
 
-// endpointNames returns the endpoints that TiDB Cloud lists, in a form that commands accept.
-func (n *names) endpointNames(ctx context.Context, s *session) []string {
-	return n.endpointNamesWith(&wish{})(ctx, s)
-}
-
-// endpointNamesWith is endpointNames for a command whose --subnet can select the resource group.
-func (n *names) endpointNamesWith(w *wish) func(context.Context, *session) []string {
+// endpointNames returns a function that lists the endpoints in TiDB Cloud, in a form that commands
+// accept. The subnet of w can select the resource group.
+func (n *names) endpointNames(w *wish) func(context.Context, *session) []string {
 	return func(ctx context.Context, s *session) (all []string) {
 		if err := s.identify(ctx, n); err != nil {
 			return nil

@@ -89,7 +89,7 @@ The exit code is 3 if there are steps to take, and 0 if the endpoint is already 
 			w.allFlags(flags)
 		},
 		cluster: &n,
-		listed:  n.endpointNamesWith(&w),
+		listed:  n.endpointNames(&w),
 		named:   n.newNamed(&w),
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			spec, err := n.findOrNew(ctx, s, w, args[0])

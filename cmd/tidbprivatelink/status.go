@@ -70,7 +70,7 @@ Active. The exit code is 1 if none of the endpoints can be read.`,
 		},
 		endless: &watch,
 		cluster: &n,
-		listed:  n.endpointNames,
+		listed:  n.endpointNames(&wish{}),
 		named: func(d defaults, args []string) error {
 			switch {
 			case all:

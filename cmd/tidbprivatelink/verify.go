@@ -28,7 +28,7 @@ fails.`,
 			flags.StringVar(&ip, "ip", "", "Private IPv4 `address` to verify (default: the endpoint's address)")
 		},
 		cluster: &n,
-		listed:  n.endpointNames,
+		listed:  n.endpointNames(&wish{}),
 		named:   n.existingNamed,
 		run: func(ctx context.Context, s *session, args []string) (*document, error) {
 			report, err := n.verify(ctx, s, args[0], ip)
