@@ -41,19 +41,21 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 	return problems.usageError()
 }
 
+// stated returns what the file and the flags set for entry i, without the environment and the profile.
+func (r *fleetRun) stated(i int) names {
+	stated, _ := r.file.Endpoints[i].over(r.file.withDefaults(r.options.names, r.options.wish))
+	return stated
+}
+
 // statesGroup reports whether the file or a flag sets the resource group of entry i.
 func (r *fleetRun) statesGroup(i int) bool {
-	entry := r.file.Endpoints[i]
-	stated, _ := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
-	return stated.resourceGroup != "" || !nameAlone(entry.Endpoint)
+	return r.stated(i).resourceGroup != "" || !nameAlone(r.file.Endpoints[i].Endpoint)
 }
 
 // statesSubscription reports whether the file or a flag sets the subscription of entry i. A subnet's
 // resource ID does not count, because changing the subnet is not a request to delete the endpoint.
 func (r *fleetRun) statesSubscription(i int) bool {
-	entry := r.file.Endpoints[i]
-	stated, _ := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
-	return stated.subscription != "" || !nameAlone(entry.Endpoint)
+	return r.stated(i).subscription != "" || !nameAlone(r.file.Endpoints[i].Endpoint)
 }
 
 // prunedByName returns the targets of --prune by lowercase name.
@@ -105,6 +107,27 @@ func (r *fleetRun) checkEmptyFields(pruned map[string][]prune.Target) error {
 	var problems entryProblems
 	for i, m := range r.members {
 		if len(pruned[strings.ToLower(m.Spec.EndpointID.Name)]) > 0 {
+			problems.add(r.file.where(i), r.file.emptyFields[i])
+		}
+	}
+	return usage("--file "+r.options.file, problems.usageError())
+}
+
+// checkEmptyClusters rejects an entry with an empty field if --delete finds the entry's name outside the
+// default cluster. An unset template variable has then selected the endpoints of the wrong cluster.
+func (r *fleetRun) checkEmptyClusters(specs []endpoint.Spec) error {
+	if !r.options.delete || r.deletions.Deletions() == 0 {
+		return nil
+	}
+	elsewhere := map[string]bool{}
+	for _, target := range r.deletions.Targets {
+		if errors.Is(target.Err, prune.ErrOtherCluster) {
+			elsewhere[strings.ToLower(target.Spec.EndpointID.Name)] = true
+		}
+	}
+	var problems entryProblems
+	for i, spec := range specs {
+		if elsewhere[strings.ToLower(spec.EndpointID.Name)] && r.stated(i).cluster == "" {
 			problems.add(r.file.where(i), r.file.emptyFields[i])
 		}
 	}
