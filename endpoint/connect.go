@@ -32,8 +32,8 @@ type ConnectOptions struct {
 // that is refused for a reason that may pass is sent again for as long, and for half an hour
 // if Azure still holds the name of a private endpoint that was deleted.
 //
-// Only one program at a time should be allowed to replace an endpoint. While reads lag, a second
-// program can delete the endpoint that the first has just created.
+// Only one call at a time, in any program, should be allowed to replace an endpoint. While reads lag, a
+// second call can delete the endpoint that the first has just created.
 //
 // Before anything has begun, a first look that fails ends Connect at once, even if the
 // error matches [ErrTemporary]: one that gets no reply, or a refusal, from either cloud or

@@ -78,7 +78,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	}
 	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
 	// Without a service, a failed read leaves an empty snapshot.
-	unconfirmed := r.Begun.remove && r.Unproven || !r.Begun.remove && (confirming || r.ServiceGone)
+	unconfirmed := r.Begun.remove && r.Unproven || !r.Begun.remove && (confirming || r.ServiceGone || r.Action == ActionWaitForUnregistration)
 	switch {
 	case gone && unconfirmed:
 		return "the last read did not show the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
@@ -99,6 +99,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):
 		return "no registration was listed, but the private endpoint may remain in Azure", true
+	case r.Deleted.unregister && !r.Begun.unregister && registration == "" && e.ProvisioningState != "":
+		return "its registration with TiDB Cloud may have been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !connection.Status.registered() && e.ProvisioningState == "":
 		return "its registration with TiDB Cloud has already been deleted, and the last read did not show the private endpoint", false
 	case r.Deleted.unregister && !connection.Status.registered():

@@ -36,13 +36,20 @@ func (r *run) refresh(ctx context.Context) error {
 	return r.refreshAzure(ctx)
 }
 
-// refreshAzure reads Azure's view.
-func (r *run) refreshAzure(ctx context.Context) (err error) {
-	defer func(start time.Time) {
-		if err == nil {
-			r.azureRead = start
-		}
-	}(time.Now())
+// refreshAzure reads Azure's view. If that takes so long that the name may have been reused, it also
+// reads the registration again, which would otherwise be attributed to the successor.
+func (r *run) refreshAzure(ctx context.Context) error {
+	start := time.Now()
+	if err := r.readAzure(ctx); err != nil {
+		return err
+	}
+	if r.azureRead = start; time.Since(start) > r.client.confirmAfter() && !r.ServiceGone {
+		return r.recheckConnection(ctx, true)
+	}
+	return nil
+}
+
+func (r *run) readAzure(ctx context.Context) error {
 	if !r.goal.removes {
 		return r.endpoint.readAzure(ctx, addressNeeded)
 	}
@@ -50,7 +57,7 @@ func (r *run) refreshAzure(ctx context.Context) (err error) {
 	if r.goal.plans || r.spec.PrivateIPAddress != "" {
 		address = addressShown
 	}
-	err = r.endpoint.readAzure(ctx, address)
+	err := r.endpoint.readAzure(ctx, address)
 	if r.hidden = false; errors.Is(err, ErrPermission) {
 		return r.readDenied(err)
 	}
@@ -209,7 +216,22 @@ func (r *run) lookAfterEndpoint(ctx context.Context) error {
 	case state != "":
 		r.tell(StepCreate, id, string(state), r.overdue())
 	}
+	if r.outwaited() {
+		return r.look(ctx)
+	}
 	return nil
+}
+
+// outwaited reports whether a wait for Azure has ended so late that the endpoint may be a successor, to
+// which the last read of TiDB Cloud does not apply.
+func (r *run) outwaited() bool {
+	e := r.endpoint.Snapshot()
+	switch e.ProvisioningState {
+	case "", privatelink.ProvisioningStateUpdating, privatelink.ProvisioningStateDeleting:
+		return false
+	}
+	matters := r.goal.removes || e.Connection.Status.registered() && !r.Begun.has(ActionUpdateTags)
+	return matters && time.Since(r.Since) > r.client.confirmAfter()
 }
 
 // lookAtAzure polls the operation that the run started, because only the operation reports the cause
@@ -223,7 +245,8 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 	_, err := operation.poll(ctx)
 	switch {
 	case notShown(err), err != nil && !operationFailed(err) && !passing(ActionNone, err):
-		r.operation = nil
+		// A process that resumes the run has no operation either, and must decide the same.
+		r.operation, r.Unproven = nil, r.Unproven || r.Begun.remove && !r.resumable
 		return r.refreshAzure(ctx)
 	case err != nil:
 		err = wrap(ActionWaitForEndpoint.String(), r.endpoint.id.String(), err)

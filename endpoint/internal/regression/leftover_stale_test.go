@@ -285,3 +285,90 @@ func TestInterruptedDisconnectDoesNotClaimAnUnprovenDeletion(t *testing.T) {
 		}
 	})
 }
+
+// Disconnect is confirming that a connection is Rejected when somebody deletes the registration. One read
+// misses the private endpoint, and the deadline passes while Disconnect waits for TiDB Cloud. No deletion
+// was sent to Azure, so the error must not say that the private endpoint is deleted.
+func TestErrorWhileWaitingForTiDBCloudClaimsNoDeletionInAzure(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		registration := w.connect(w.Spec).Connection
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
+		defer cancel()
+		done := make(chan error, 1)
+		go func() { done <- w.process().Disconnect(ctx, w.Spec, nil) }()
+		time.Sleep(45 * time.Second)
+		_, err := w.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), registration.NodeGroup.Cluster, registration.NodeGroup.ID, registration.ID, nil)
+		check(t, err)
+		w.missOnce(w.Spec)
+		err = <-done
+		if time.Sleep(time.Hour); !errors.Is(err, context.DeadlineExceeded) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Fatalf("got %v, want a timeout and a remaining endpoint", err)
+		}
+		if strings.Contains(err.Error(), "has been deleted in Azure") {
+			t.Error("the private endpoint remains, but the error is:", err)
+		}
+	})
+}
+
+// TiDB Cloud has an outage. It fails the deletion of a rejected endpoint's registration, and then reports
+// the endpoint service as not found once. The deadline passes before the next read. The error must not say
+// that the registration is deleted.
+func TestErrorAfterAFailedUnregistrationAndAMissedService(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		registration := w.connect(w.Spec).Connection.ID
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		var sent, missed bool
+		err := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case r.Method == http.MethodDelete:
+				sent = true
+				return answer(r, http.StatusServiceUnavailable, `{"code":14,"message":"unavailable"}`)
+			case sent && !missed && strings.HasSuffix(r.URL.Path, "/privateLinkService"):
+				missed = true
+				time.AfterFunc(2*time.Second, cancel)
+				return answer(r, http.StatusNotFound, `{"code":49900004,"message":"not found"}`)
+			}
+			return w.Simulator.Do(r)
+		}).Disconnect(ctx, w.Spec, nil)
+		if !errors.Is(err, context.Canceled) || w.stateOf(registration) != "ACTIVE" {
+			t.Fatalf("got %v, want an interruption and a remaining registration", err)
+		}
+		if strings.Contains(err.Error(), "has already been deleted") {
+			t.Error("the registration remains, but the error is:", err)
+		}
+	})
+}
+
+// TiDB Cloud accepts an endpoint quickly, and it is disconnected as soon as it is ready. Azure accepts the
+// deletion and then fails it. The operation is too new to be read, and a replica that is older than the
+// endpoint answers the next reads. Disconnect must not report success.
+func TestFailedDeletionOfAYoungActiveEndpointWhileReadsLag(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 5 * time.Second, Acceptance: 10 * time.Second}})
+		created, deleted := time.Now(), false
+		w.connect(w.Spec)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Operations: 30 * time.Second, Steady: true}))
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
+		err := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			deleted = deleted || r.Method == http.MethodDelete
+			if deleted && readsEndpoint(r, w.Spec) && time.Since(created) < 115*time.Second {
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+			}
+			return w.Simulator.Do(r)
+		}).Disconnect(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.ErrTemporary, endpoint.ErrFailed, endpoint.CodeChangeNotApplied)
+		if time.Sleep(time.Hour); err == nil && w.remains() != "" {
+			t.Error("Disconnect succeeds, and this remains:", w.remains())
+		}
+	})
+}

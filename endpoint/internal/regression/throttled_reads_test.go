@@ -1,7 +1,10 @@
 package regression
 
 import (
+	"bytes"
+	"io"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -93,4 +96,127 @@ func TestThrottledDisconnectSparesASuccessorWithAnotherAddress(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A caller who may not read network interfaces disconnects an endpoint with a static IP address. Azure
+// throttles the first read for eight minutes. Meanwhile the endpoint is removed, and three minutes later a
+// neighbor connects the name with another address. The registration that was read before the throttling
+// does not prove the address of the neighbor's endpoint, so that endpoint must stay.
+func TestRegistrationReadBeforeThrottlingDoesNotProveTheAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}})
+		ours := w.Spec
+		ours.PrivateIPAddress = "10.0.0.50"
+		w.connect(ours)
+		start := time.Now()
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case strings.Contains(r.URL.Path, "/networkInterfaces"):
+				return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"denied"}}`)
+			case readsEndpoint(r, ours) && time.Since(start) < 8*time.Minute:
+				return tooMany(r, "60")
+			}
+			return w.Simulator.Do(r)
+		})
+		done := make(chan error, 1)
+		go func() { done <- client.Disconnect(t.Context(), ours, nil) }()
+		time.Sleep(10 * time.Second)
+		check(t, w.process().Disconnect(t.Context(), ours, nil))
+		time.Sleep(3 * time.Minute)
+		theirs := w.connect(w.Spec)
+		if !w.works(theirs) || w.deletions() != 2 {
+			t.Fatal("the neighbor's endpoint did not work while Azure was throttling")
+		}
+		err := <-done
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if !w.works(theirs) {
+			t.Errorf("Disconnect for %s has deleted the working endpoint at %s, and returns %v", ours.PrivateIPAddress, theirs.PrivateIPAddress, err)
+		}
+	})
+}
+
+// Disconnect waits for a deletion that another tool has started, and Azure throttles its next read for
+// eight minutes. Meanwhile a neighbor reuses the name for an endpoint that connects by alias to another
+// service with the same name, and registers it there. That endpoint must stay.
+func TestDisconnectSparesAnAliasThatAppearsWhileItWaitsForAzure(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}})
+		first := w.alias(w.connect(w.Spec).ServiceID)
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		_, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
+		check(t, err)
+		start, reads := time.Now(), 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, w.Spec) {
+				if reads++; reads > 1 && time.Since(start) < 8*time.Minute {
+					return tooMany(r, "60")
+				}
+			}
+			response, err := w.Simulator.Do(r)
+			if err != nil {
+				return nil, err
+			}
+			body, err := io.ReadAll(response.Body)
+			body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name)) // both services have one name
+			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+			return response, err
+		})
+		done := make(chan error, 1)
+		go func() { done <- client.Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(3 * time.Minute)
+		w.createInAzure(second, alias)
+		theirs := w.connect(second)
+		if !w.works(theirs) || w.deletions() != 1 {
+			t.Fatal("the neighbor's endpoint did not work while Azure was throttling")
+		}
+		err = <-done
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if !w.works(theirs) {
+			t.Error("Disconnect has deleted the working endpoint of another cluster, and returns", err)
+		}
+	})
+}
+
+// A client disconnects an endpoint with a custom interface name. Then it and another process both connect
+// the endpoint again. A stale read shows the deleted registration as ACTIVE, and Azure throttles the client's
+// wait for the new endpoint for ten minutes. Connect must not return the registration that it has deleted.
+func TestLongWaitForAzureDoesNotReviveADeletedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		old := w.connect(w.Spec).Connection
+		time.Sleep(time.Hour)
+		replica := w.rememberReady()
+		var from, until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			now, azure := time.Now(), strings.HasPrefix(r.URL.Path, "/subscriptions/")
+			if readsEndpoint(r, w.Spec) && now.After(from) && now.Before(until) {
+				return tooMany(r, "60")
+			}
+			if body, ok := replica.bodies[r.URL.String()]; ok && !azure && r.Method == http.MethodGet && now.Before(replica.until) {
+				return answer(r, http.StatusOK, body)
+			}
+			return w.Simulator.Do(r)
+		})
+		start := time.Now()
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		replica.lagFor(110*time.Second - time.Since(start))
+		done := make(chan error, 1)
+		go func() {
+			_, err := w.process().Connect(t.Context(), w.Spec, nil)
+			done <- err
+		}()
+		time.Sleep(5 * time.Second)
+		from, until = time.Now().Add(5*time.Second), time.Now().Add(10*time.Minute)
+		again, err := client.Connect(t.Context(), w.Spec, nil)
+		check(t, <-done)
+		check(t, err)
+		if got := again.Snapshot().Connection; got.ID == old.ID {
+			t.Errorf("Connect reports registration %s with host %s as ready, which the client has deleted", got.ID, got.Host)
+		}
+	})
 }
