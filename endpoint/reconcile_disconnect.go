@@ -81,10 +81,10 @@ type removalState struct {
 	Removing string `json:",omitempty"`
 	// Begun is the spec's endpoint, if it is not in Owned and the removal has found it or begun to delete it.
 	Begun *ownedEndpoint `json:",omitempty"`
-	// Removed contains the keys of the endpoints that are deleted, and Warning what may be left of them.
+	// Removed contains the spec's key once its endpoint is deleted, and Warning what may be left of any endpoint.
 	Removed []string `json:",omitempty"`
 	Warning string   `json:",omitempty"`
-	// RemovedFrom is the node group from which the spec's endpoint was deleted, if it was not in Owned.
+	// RemovedFrom is the node group from which the spec's endpoint was deleted.
 	RemovedFrom NodeGroupID `json:",omitzero"`
 	// Moved is the spec's key if its endpoint was deleted at another node group. Only a registration
 	// can be left at the spec's node group, so a failure there is a warning.
@@ -175,10 +175,8 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 			}
 		case owned != nil && target.key() == spec.key() && !owned.atGroupOf(spec):
 			state.Moved = spec.key()
-		default:
-			if state.Removed = append(slices.Clip(state.Removed), target.key()); owned == nil {
-				state.RemovedFrom = spec.NodeGroup
-			}
+		case target.key() == spec.key():
+			state.Removed, state.RemovedFrom = []string{spec.key()}, spec.NodeGroup
 		}
 	case owned == nil && state.Moved == spec.key() && err != nil && ctx.Err() == nil && !errors.Is(err, ErrTemporary) && !errors.Is(err, ErrAuthentication):
 		state.warn("a registration may remain in " + spec.NodeGroup.String() + ": " + problem(err))

@@ -70,3 +70,20 @@ func TestFinalizerErrorNamesTheRegistrationAfterASpecChange(t *testing.T) {
 		})
 	}
 }
+
+// Only a registration is left. The caller reconciles with the wrong cluster, which creates an endpoint,
+// and removes that endpoint. The caller then corrects the cluster and calls again with the stored state.
+// The registration is deleted or reported, as it is if the state records no endpoint.
+func TestFinalizerWithACorrectedClusterAfterARecordedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		wrong, _ := w.another(simulator.Cluster{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		_, state := w.callUntil((*endpoint.Client).ReconcileDisconnect, wrong, w.reconciled(wrong, ""), endpoint.ActionNone)
+		result, err := w.finalized(w.Spec, state)
+		check(t, err)
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}
