@@ -19,7 +19,9 @@ func (f *fleet) resume(m *member, now time.Time) {
 	if !removes && !replaces {
 		return
 	}
-	m.Touched = removes
+	if m.Touched = removes; m.Ready && replaces {
+		m.Ready, m.Lost = false, now
+	}
 	if removes || defect != defectMissing && defect != defectOutdated { // those two are repaired without a deletion in Azure
 		m.Deleted.remove = true
 	}
