@@ -12,6 +12,8 @@ type goal struct {
 	removes bool
 	// registrationOnly: the run deletes a registration and leaves Azure alone.
 	registrationOnly bool
+	// unseen: only the registration shows whose the private endpoint is, and one read of it may be stale.
+	unseen bool
 	// preflight: before the run creates or replaces a private endpoint it checks whether a cloud
 	// would reject it.
 	preflight bool
@@ -42,6 +44,8 @@ func cleaningUp() goal { return goal{rules: decideLeftover, removes: true, regis
 func (g goal) doubtful(now situation, action Action, err error) bool {
 	switch {
 	case err != nil, now.repeats(action):
+		return true
+	case g.unseen && (action == ActionDeleteEndpoint || action == ActionNone && now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved):
 		return true
 	case action == ActionCreateEndpoint:
 		// TiDB Cloud may have seen an endpoint that Azure's reads do not show yet. An Approved endpoint

@@ -63,15 +63,15 @@ type UnregisterOptions struct {
 // Unregister deletes the endpoint from TiDB Cloud and waits until it is gone there. The
 // private endpoint stays in Azure, but its connection cannot be revived (assumed). That also applies to
 // an endpoint that was DISCOVERED when it was obtained or last refreshed. One that TiDB Cloud has
-// discovered again since then is left alone, so that it can be accepted.
+// discovered since then is left alone, so that it can be accepted.
 //
 // If TiDB Cloud does not list a registration, there is nothing to do. Because the list may be stale,
 // Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
 // registered, or if its connection in Azure is Pending or Approved.
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
-// [ErrMismatch]. A new endpoint in the same subnet counts as the same endpoint, unless it replaces the
-// registration during the call. See [Endpoint.Refresh].
+// [ErrMismatch]. A new endpoint in the same subnet counts as the same endpoint, unless its registration
+// is first listed during the call. See [Endpoint.Refresh].
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)

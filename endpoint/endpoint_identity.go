@@ -31,12 +31,18 @@ func (id identity) after(read EndpointSnapshot) identity {
 	return id
 }
 
-// identify makes the last read the endpoint's identity. Unless adopt is set, it ignores a successor in
-// another subnet, which a concurrent call may have read.
+// onlyRegistration reports whether the caller has seen a registration, but never its private endpoint.
+func (id identity) onlyRegistration() bool {
+	return id.subnet == privatelink.SubnetID{} && id.registration != ""
+}
+
+// identify makes the last read the endpoint's identity. Unless adopt is set, it ignores what may be a
+// successor, which a concurrent call may have read.
 func (e *Endpoint) identify(adopt bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if !adopt && len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0 {
+	unproven := e.known.onlyRegistration() && e.snapshot.ConnectionStatus != privatelink.ConnectionStatusApproved
+	if !adopt && (unproven || len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0) {
 		return
 	}
 	e.known = e.known.after(e.snapshot)
@@ -93,6 +99,7 @@ func (id identity) inOtherSubnet(e EndpointSnapshot) error {
 // restrict returns a goal that leaves a successor of the identified endpoint alone.
 func (id identity) restrict(g goal) goal {
 	rules := g.rules
+	g.unseen = id.onlyRegistration() && !g.registrationOnly
 	g.rules = func(spec Spec, now situation) (Action, error) {
 		e, v := now.endpoint, now.verdict(spec)
 		action, err := rules(spec, now)
@@ -106,7 +113,7 @@ func (id identity) restrict(g goal) goal {
 			return ActionNone, id.inOtherSubnet(e)
 		case g.removes && now.ServiceGone && id.service != "" && !strings.EqualFold(id.service, e.ServiceID):
 			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+id.service)
-		case !inUse && id.subnet == (privatelink.SubnetID{}) && id.registration != "":
+		case !inUse && id.onlyRegistration():
 			return ActionNone, nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
 		}
 		return action, err
@@ -115,17 +122,21 @@ func (id identity) restrict(g goal) goal {
 }
 
 // sparingLaterRegistrations returns a goal that does not delete what has replaced the caller's registration,
-// or the one that the call read first.
+// unless the call's first read showed it as registered.
 func sparingLaterRegistrations(g goal, first Connection) goal {
+	if first.Status.Acceptable() {
+		first.ID = ""
+	}
 	rules := g.rules
 	g.rules = func(spec Spec, now situation) (Action, error) {
 		action, err := rules(spec, now)
+		earlier := cmp.Or(first.ID, now.recorded)
 		switch c := now.endpoint.Connection; {
 		case action != ActionUnregister || c.ID == now.recorded || now.Begun.unregister:
-		case c.Status == StatusDiscovered && now.recorded != "":
+		case c.Status == StatusDiscovered:
 			return ActionNone, nil // deleting it would disconnect an endpoint that can still be accepted
-		case !first.Status.Acceptable() && c.ID != first.ID:
-			return ActionNone, nameReused(now.endpoint, "was registered again after registration "+first.ID+" was deleted")
+		case earlier != "" && c.ID != earlier:
+			return ActionNone, nameReused(now.endpoint, "was registered again after registration "+earlier+" was deleted")
 		}
 		return action, err
 	}
@@ -136,6 +147,6 @@ func sparingLaterRegistrations(g goal, first Connection) goal {
 func nameReused(e EndpointSnapshot, how string) error {
 	return advise(&Error{
 		Op: opCheckEndpoint, Origin: OriginAzure, Resource: e.ID.String(), Err: ErrMismatch,
-		Found: "the private endpoint that now has this name " + how + ", so nothing was changed",
+		Found: "the private endpoint that now has this name " + how + ", so it was not changed",
 	}, "if you mean the new endpoint, read it[ with {Endpoint.Refresh}], then try again")
 }

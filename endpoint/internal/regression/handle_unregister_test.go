@@ -103,3 +103,78 @@ func TestUnregisterAfterAThrottledAcceptAndOneMissedRead(t *testing.T) {
 		}
 	})
 }
+
+// TiDB Cloud fails every deletion while a DISCOVERED endpoint is unregistered. Unregister must not report
+// success while the same entry is still listed.
+func TestUnregisterOfADiscoveredEndpointDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		ep := w.handle(w.Client)
+		entry := ep.Snapshot().Connection.ID
+		w.refuseUnregistrations()
+		err := ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrTemporary)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(entry) != "" {
+			t.Errorf("Unregister succeeds, but the entry is still %s and the connection is %s", w.stateOf(entry), w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus)
+		}
+	})
+}
+
+// A private endpoint was re-created after it was registered. Unregister runs out of time, and the caller refreshes
+// the Endpoint and repeats the call. TiDB Cloud discovers the endpoint again only after that Refresh, so
+// Unregister must leave it acceptable.
+func TestUnregisterSparesAnEndpointThatIsDiscoveredAfterARefresh(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		ep := w.handle(w.Client)
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		if err := ep.Unregister(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) {
+			t.Fatal("Unregister was not interrupted:", err)
+		}
+		time.Sleep(time.Minute)
+		if check(t, ep.Refresh(t.Context(), nil)); ep.Snapshot().Connection.Status != "" {
+			t.Fatal("Refresh shows the endpoint as", ep.Snapshot().Connection.Status)
+		}
+		check(t, ep.Unregister(t.Context(), nil))
+		if status := w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus; status != "Pending" {
+			t.Errorf("the re-created endpoint is %s, so it cannot be accepted", status)
+		}
+	})
+}
+
+// The owner of a rejected endpoint replaces it, and has just deleted the old registration. Unregister on an
+// Endpoint of that registration confirms that it is gone. It must spare the registration that replaces it
+// during the call, as it does if the call starts a moment earlier.
+func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		old := w.connect(w.Spec).Connection.ID
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ep, spec, replaced := w.handle(w.Client), w.Spec, make(chan error, 1)
+		spec.MaxReplacements = 1
+		go func() {
+			_, err := w.process().Connect(t.Context(), spec, nil)
+			replaced <- err
+		}()
+		for w.stateOf(old) != "" {
+			time.Sleep(time.Second)
+		}
+		err := ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if connectErr := <-replaced; connectErr != nil || w.registrations() == 0 {
+			t.Errorf("Unregister returns %v, and has broken the replacement: %v", err, connectErr)
+		}
+	})
+}

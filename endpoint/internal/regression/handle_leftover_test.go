@@ -1,0 +1,126 @@
+package regression
+
+import (
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// An Endpoint is obtained for a FAILED registration whose private endpoint was deleted an hour ago. Delete reads that
+// registration, and Azure then throttles its read for minutes. Meanwhile another team replaces the registration
+// with that of its own endpoint in another subnet. Delete must spare that endpoint.
+func TestThrottledDeleteOfALeftoverSparesANeighbor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		theirs := w.Spec
+		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"}), 1
+		var until time.Time
+		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, w.Spec) && time.Now().Before(until) {
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		}))
+		until = time.Now().Add(6 * time.Minute)
+		deleted := make(chan error, 1)
+		go func() { deleted <- ep.Delete(t.Context(), nil) }() //nolint:staticcheck // deprecated, but still supported
+		_, connectErr := w.process().Connect(t.Context(), theirs, nil)
+		err := <-deleted
+		if wantNilOr(t, err, endpoint.ErrMismatch); connectErr != nil {
+			t.Errorf("Delete returns %v, and has broken the connection of another subnet: %v", err, connectErr)
+		}
+	})
+}
+
+// An Endpoint is obtained for a FAILED registration whose private endpoint was deleted an hour ago. Another team
+// replaces the registration with that of its own endpoint in another subnet, which TiDB Cloud does quickly.
+// TiDB Cloud's reads lag by 100 seconds and still show the old registration. Delete must spare the new endpoint.
+func TestDeleteOfALeftoverSparesANeighborWhileTiDBCloudLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{ConnectionDeletion: 10 * time.Second}})
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		replica := w.remember(func(client *endpoint.Client) { check(t, w.handle(client).Refresh(t.Context(), nil)) })
+		ep, old, theirs := w.handle(replica.process()), w.handle(w.Client), w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		created := w.createInAzure(theirs, w.ServiceID)
+		time.Sleep(time.Hour)
+		replica.lagFor(100 * time.Second)
+		check(t, old.Unregister(t.Context(), nil))
+		w.register(theirs, created.PrivateIPAddress)
+		time.Sleep(time.Until(replica.until) - 5*time.Second)
+		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Delete returns %v, and has deleted the private endpoint of another subnet", err)
+		}
+	})
+}
+
+// An Endpoint is obtained while TiDB Cloud still shows the registration of a deleted endpoint as PENDING.
+// Over two minutes later, another team uses the name in another subnet. Accept must not make
+// that team's endpoint the caller's, so a Delete that rolls back must spare it.
+func TestAcceptOfAPendingLeftoverAdoptsNoNeighbor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connectByHand(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		ep, theirs := w.handle(w.clientSeeing("PENDING", "FAILED")), w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		time.Sleep(130 * time.Second)
+		w.createInAzure(theirs, w.ServiceID)
+		wantNilOr(t, ep.Accept(t.Context(), nil), endpoint.ErrMismatch)
+		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Delete returns %v, and has deleted the private endpoint of another subnet", err)
+		}
+	})
+}
+
+// Disconnect deletes the private endpoint and fails to delete the registration. An hour later, WaitUntilActive
+// reads that registration, and Azure throttles its read for minutes. Meanwhile another team connects the name in
+// another subnet, with the same IP address. The deleted endpoint must not be reported as ready, and Unregister
+// must then spare the other team's connection.
+func TestThrottledWaitUntilActiveOfALeftoverAdoptsNoNeighbor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, w.Spec) && time.Now().Before(until) {
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		})
+		w.refuseUnregistrations()
+		if client.Disconnect(t.Context(), w.Spec, nil) == nil {
+			t.Fatal("the registration was deleted")
+		}
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		ep, theirs, waited := w.handle(client), w.Spec, make(chan error, 1)
+		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs"}), 1
+		until = time.Now().Add(6 * time.Minute)
+		go func() { waited <- ep.WaitUntilActive(t.Context(), nil) }()
+		seen := w.connect(theirs)
+		err := <-waited
+		if wantNilOr(t, err, endpoint.ErrMismatch); err == nil {
+			t.Error("the deleted endpoint is reported as ready")
+		}
+		err = ep.Unregister(t.Context(), nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}
