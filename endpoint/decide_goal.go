@@ -63,7 +63,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// at once.
 		proved := now.Begun.create && now.Paired.Gone && now.defect() == defectOutdated
 		return !now.orphaned() && !proved && (g.keeps || g.removes)
-	case action == ActionDeleteEndpoint && now.Begun.unregister && dead(now.endpoint.ConnectionStatus):
+	case action == ActionDeleteEndpoint && now.unregistered() && dead(now.endpoint.ConnectionStatus):
 		return false // after the registration is gone, the connection stays dead
 	case action == ActionDeleteEndpoint && now.endpoint.suspect() && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "":
 		return true // only the registration shows the address, and it may be a predecessor's

@@ -39,7 +39,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending ||
 		dead(e.ConnectionStatus) && (e.suspect() || e.Connection.Status == StatusFailed)
 	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
-		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.Begun.unregister || e.alive()))
+		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.unregistered() || e.alive()))
 	hidden := s.ServiceGone && e.alive() // the API key may have lost access to a cluster that still exists
 	if v.described() && !unverified && !reregistered && !hidden && s.elsewhere.ID == "" {
 		return nil

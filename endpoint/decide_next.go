@@ -100,12 +100,15 @@ func subject(action Action, e EndpointSnapshot) string {
 	if action != ActionDeleteEndpoint && action != ActionUnregister {
 		return ""
 	}
-	id := lastSegment(e.NetworkInterfaceID) + "/"
+	id := interfaceKey(e)
 	if e.Connection.Status.registered() {
 		id += e.Connection.ID
 	}
 	return id
 }
+
+// interfaceKey tells a private endpoint from its successors and from no endpoint. It is never "".
+func interfaceKey(e EndpointSnapshot) string { return lastSegment(e.NetworkInterfaceID) + "/" }
 
 // timing contains the client options that determine pauses.
 type timing struct {

@@ -92,10 +92,16 @@ func (s situation) dangling() bool { return s.defect() == defectMissing }
 // other registration may belong to a successor that Azure does not show yet.
 func (s situation) orphaned() bool { return s.Begun.remove && s.endpoint.Connection.ID == s.Orphaned }
 
+// unregistered reports whether the run has deleted the registration of the private endpoint that it
+// now reads. Earlier releases did not save which endpoint that was.
+func (s situation) unregistered() bool {
+	return s.Begun.unregister && (s.Remaining == "" || s.Remaining == interfaceKey(s.endpoint))
+}
+
 // unidentified reports whether only the recorded registration could show that the endpoint is still
 // the caller's, and the last read did not show that registration.
 func (s situation) unidentified() bool {
-	begun := s.orphaned() || s.Begun.unregister && !s.endpoint.Connection.Status.registered() && !s.endpoint.alive()
+	begun := s.orphaned() || s.unregistered() && !s.endpoint.Connection.Status.registered() && !s.endpoint.alive()
 	return s.recorded != "" && s.recorded != s.endpoint.Connection.ID && !uniqueInterface(s.endpoint.NetworkInterfaceID) && !begun
 }
 

@@ -16,7 +16,8 @@ type DisconnectOptions struct {
 //
 // Disconnect requires only the spec's NodeGroup and EndpointID. It is idempotent, and it also works
 // after the cluster has been deleted. A resource that it did not delete itself counts as gone after
-// reads over [ClientOptions].ConfirmAfter have not found it.
+// reads over [ClientOptions].ConfirmAfter have not found it. Once a cloud has accepted a deletion, one
+// such read can suffice, so a wrong response can end the wait before that deletion has finished.
 //
 // A private endpoint that the spec does not describe is left alone and gives an error that matches
 // [ErrMismatch]: it targets another service, or differs from a subnet, IP address or network interface
@@ -31,7 +32,9 @@ type DisconnectOptions struct {
 // If the deadline of a repeated call is less than twice ConfirmAfter away, the call relies on the
 // reads of an earlier call on the same client within the last hour, so that short calls eventually
 // succeed. It can then miss an endpoint that was created between the calls and that Azure does not
-// show yet. Controllers should use [Client.ReconcileDisconnect], which does not block.
+// show yet, or delete that endpoint without the ownership check.
+//
+// Controllers should use [Client.ReconcileDisconnect], which does not block.
 func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions) (err error) {
 	ctx, end := c.startSpan(ctx, "Client.Disconnect")
 	defer end(&err)

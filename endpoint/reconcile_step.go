@@ -207,7 +207,8 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		}
 		m.Doubt, state.Err = r.Doubt.settled(), saveError(err)
 	} else {
-		m.Begun, m.Orphaned, m.Unproven = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}, r.Orphaned, r.Unproven
+		m.Begun = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}
+		m.Orphaned, m.Remaining, m.Unproven = r.Orphaned, r.Remaining, r.Unproven
 		if r.Doubt.confirmed(r.client.confirmAfter(), time.Now()) {
 			m.Doubt = r.Doubt.settled()
 		}

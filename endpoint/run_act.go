@@ -30,6 +30,8 @@ func (r *run) act(ctx context.Context, action Action) error {
 		r.endpoint.doubtIfDeleted(time.Now())
 	}
 	if err == nil {
+		// The retry may have found nothing, because the read showed an earlier registration.
+		r.Unproven = r.Unproven || unsure && action == ActionUnregister
 		if r.Refused = (doubt{}); (action == ActionCreateEndpoint || action == ActionAccept) && r.Begun.has(action) {
 			r.Deleted = tried{} // any replacement is complete
 		}
@@ -167,6 +169,9 @@ func (r *run) beginCreate(ctx context.Context) error {
 		if err := r.refreshAzure(ctx); err != nil || r.endpoint.Snapshot().ProvisioningState != "" {
 			return err
 		}
+		if time.Since(r.azureRead) > r.client.confirmAfter() {
+			return nil // the read was throttled for so long that it proves nothing
+		}
 	}
 	if !service.ready() {
 		return nil // it was read again since the decision, so decide again
@@ -297,7 +302,9 @@ func (r *run) failed(ctx context.Context, action Action, err error) error {
 func (r *run) beginUnregister(ctx context.Context) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.group
 	r.tell(StepDelete, r.endpoint.id.String(), "unregistering", "")
-	r.begin(ActionUnregister)
+	if r.begin(ActionUnregister); !r.Begun.remove {
+		r.Remaining = interfaceKey(r.endpoint.Snapshot())
+	}
 	defer r.client.seen.markDeleting(connection.ID)()
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
 	switch {

@@ -15,7 +15,7 @@ func (r *run) withLeftovers(err error) error {
 	if r.endpoint == nil || !errors.As(err, &typed) {
 		return err
 	}
-	deleting := r.Action == ActionDeleteEndpoint || r.Action == ActionUnregister || r.Refused.Conclusion == string(ActionDeleteEndpoint)
+	deleting := r.attempts(ActionDeleteEndpoint) || r.attempts(ActionUnregister)
 	if !r.goal.removes && (!r.goal.keeps || !r.replacing() && !deleting) {
 		return err
 	}
@@ -37,6 +37,11 @@ func (r *run) withLeftovers(err error) error {
 		first = "wait a minute" // the remedy was only to call again
 	}
 	return advise(&told, first+"; then delete the endpoint again[ with {Client.Disconnect}]")
+}
+
+// attempts reports whether the run is about to make a change, or is pausing before it retries the change.
+func (r *run) attempts(action Action) bool {
+	return r.Action == action || r.Refused.Conclusion == string(action)
 }
 
 // replacing reports whether a run that connects may have deleted something and has not replaced it yet.
@@ -68,7 +73,7 @@ func (r *run) deletionFailed(e EndpointSnapshot) bool {
 func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	connection := e.Connection
 	deleted := r.Deleted.remove || r.Begun.remove
-	gone := e.ProvisioningState == "" && (deleted || r.Shown || r.Action == ActionUnregister || !r.Started && connection.ID != "")
+	gone := e.ProvisioningState == "" && (deleted || r.Shown || r.attempts(ActionUnregister) || !r.Started && connection.ID != "")
 	registration := "TiDB Cloud still has its registration " + connection.ID
 	switch {
 	case connection.Status == StatusDeleting:
@@ -103,6 +108,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 		return "its registration with TiDB Cloud may have been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !connection.Status.registered() && e.ProvisioningState == "":
 		return "its registration with TiDB Cloud has already been deleted, and the last read did not show the private endpoint", false
+	case r.Deleted.unregister && connection.Status == StatusDeleting:
+		return registration + ", and the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !connection.Status.registered():
 		return "its registration with TiDB Cloud has already been deleted, but the private endpoint remains in Azure", true
 	case r.Deleted.unregister && !r.Begun.unregister:

@@ -3,6 +3,7 @@ package regression
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -371,4 +372,28 @@ func TestFailedDeletionOfAYoungActiveEndpointWhileReadsLag(t *testing.T) {
 			t.Error("Disconnect succeeds, and this remains:", w.remains())
 		}
 	})
+}
+
+// Only the registration is left, and TiDB Cloud fails to delete it until Disconnect's deadline. The error
+// must name the registration that remains, and must not claim that the private endpoint remains.
+func TestInterruptedDisconnectOfALeftoverSaysWhichSideRemains(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusConflict, http.StatusServiceUnavailable} {
+		bubble(t, fmt.Sprint(status), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			leftover := w.connect(w.Spec).Connection.ID
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: status, Times: -1}))
+			ctx, cancel := context.WithTimeout(t.Context(), 220*time.Second)
+			defer cancel()
+			err := w.process().Disconnect(ctx, w.Spec, nil)
+			if !errors.Is(err, endpoint.ErrInterrupted) {
+				t.Fatal("Disconnect was not interrupted:", err)
+			}
+			if text := err.Error(); !strings.Contains(text, "still has its registration "+leftover) || strings.Contains(text, "remains in Azure") {
+				t.Error("only the registration remains, but the error is:", text)
+			}
+		})
+	}
 }

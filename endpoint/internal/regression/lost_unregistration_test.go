@@ -190,3 +190,30 @@ func TestLostUnregistrationSparesTheRecreatedEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// An operator deletes a failed registration and registers the re-created endpoint. Disconnect starts while
+// TiDB Cloud's reads still show the old registration. Its first try to delete that one gets a 503, and the
+// retry a 404. Disconnect must not succeed while the new registration remains.
+func TestDisconnectAfterANewRegistrationAndARetriedUnregistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 10 * time.Second}})
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		address := w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}))
+		w.unregister()
+		registration := w.register(w.Spec, address)
+		for w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus != "Approved" {
+			time.Sleep(time.Second)
+		}
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+		err := w.process().Disconnect(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.CodeChangeNotApplied)
+		time.Sleep(time.Hour)
+		if state := w.stateOf(registration); err == nil && state != "" {
+			t.Errorf("Disconnect succeeds, but an hour later registration %s is still %s", registration, state)
+		}
+	})
+}

@@ -154,3 +154,54 @@ func TestFinalizerAfterAnUndoneSubnetChange(t *testing.T) {
 		}
 	})
 }
+
+// While Connect confirms that an acceptance has failed, Terraform re-creates the private endpoint at the
+// same address. Connect has read both network interfaces, so it must keep the new endpoint and register it.
+func TestReplacementKeepsAnEndpointThatIsRecreatedDuringItsConfirmation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		time.Sleep(time.Hour)
+		var connected *endpoint.Endpoint
+		done := make(chan error, 1)
+		go func() {
+			var err error
+			connected, err = w.process().Connect(t.Context(), spec, nil)
+			done <- err
+		}()
+		time.Sleep(35 * time.Second)
+		w.deleteInAzure(spec.EndpointID)
+		theirs := w.createInAzure(spec, w.ServiceID)
+		check(t, <-done)
+		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+			t.Error("Connect has deleted the endpoint that Terraform had just created")
+		}
+	})
+}
+
+// Disconnect deletes a leftover registration, whose endpoint was deleted an hour ago. Meanwhile a neighbor
+// creates an endpoint with that name and another address, and its connection is rejected. The caller may not
+// read network interfaces. Deleting the leftover proves nothing about that endpoint, so it must stay.
+func TestDisconnectOfALeftoverSparesARejectedNeighborWithAnotherAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ours := w.Spec
+		ours.PrivateIPAddress = "10.0.0.50"
+		leftover := w.connect(ours).Connection.ID
+		w.deleteInAzure(ours.EndpointID)
+		time.Sleep(time.Hour)
+		done := make(chan error, 1)
+		go func() { done <- w.withoutInterfaces().Disconnect(t.Context(), ours, nil) }()
+		for w.stateOf(leftover) == "ACTIVE" {
+			time.Sleep(time.Second)
+		}
+		theirs := w.createInAzure(w.Spec, w.ServiceID)
+		check(t, w.Simulator.RejectConnection(ours.EndpointID.String(), "no"))
+		err := <-done
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect of %s has deleted the endpoint at %s, and returns %v", ours.PrivateIPAddress, theirs.PrivateIPAddress, err)
+		}
+	})
+}
