@@ -61,7 +61,7 @@ type stepOutput struct {
 	// Attributes means that the workflow may set its search attributes, NoAttributes why not.
 	Attributes   bool   `json:",omitempty"`
 	NoAttributes string `json:",omitempty"`
-	// Refused are members whose specs the fleet cannot have, or that it did not release.
+	// Refused are members whose specs the fleet cannot have, or that it did not remove or release.
 	Refused []Member `json:",omitempty"`
 	// Released means that the worker knows how to let go of endpoints.
 	Released bool `json:",omitempty"`

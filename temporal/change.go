@@ -171,17 +171,17 @@ func (c changes) pending() (n int) {
 	return n
 }
 
-// withoutChanged returns the members that the changes are not about.
-func (c changes) withoutChanged(members []Member) []Member {
-	for _, one := range c {
-		set, removed := one.about()
-		released := idSet(one.Release)
-		members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool {
-			id := key(m.EndpointID)
-			return set[id] || removed[id] || released[id]
-		})
+// uncleared returns the refused members whose errors the changes do not clear. Any call for the endpoint
+// clears an error, except that another Remove cannot clear [notRemoved]: it finds no member either.
+func (c changes) uncleared(refused []Member) []Member {
+	if len(refused) == 0 {
+		return nil
 	}
-	return members
+	all := c.sequences()
+	return without(refused, func(m Member) bool {
+		s := all[key(m.EndpointID)]
+		return s != nil && (!m.Removing || strings.ContainsAny(s.calls, callSet+callRelease))
+	})
 }
 
 // MarshalJSON implements [json.Marshaler].

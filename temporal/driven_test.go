@@ -194,3 +194,18 @@ func (d *drivenFleet) attemptUntilDeletion() stepOutput {
 	d.t.Fatal("no step deleted anything")
 	return stepOutput{}
 }
+
+// listed returns the entry of the clouds' endpoint in Members, and reports whether there is one.
+func (d *drivenFleet) listed() (Member, bool) {
+	d.t.Helper()
+	members, err := d.members(MembersFilter{})
+	d.must(err)
+	members = without(members, func(m Member) bool { return !m.EndpointID.Equal(d.ids[0]) })
+	if len(members) == 0 {
+		return Member{}, false
+	}
+	if len(members) > 1 {
+		d.t.Errorf("Members lists the endpoint %d times", len(members))
+	}
+	return members[0], true
+}

@@ -111,44 +111,90 @@ func TestRemoveAfterALostCreationAndManyLostSteps(t *testing.T) {
 	}
 }
 
-// A lost step creates an endpoint with an IP address that a discarded spec had freed. The fleet cannot
-// repeat that Set, so it reports the removal as failed. The remedy in the error deletes the endpoint.
+// removedAfterASkippedSet returns a fleet with a pending Remove of an endpoint that a lost step created.
+// The fleet cannot repeat that Set, because it has discarded the spec that freed the IP address.
+func removedAfterASkippedSet(t *testing.T) *drivenFleet {
+	t.Helper()
+	d := drive(t)
+	mistyped := d.staticSpec()
+	mistyped.EndpointID.Name = "mistyped"
+	mistype := func(clusters ...string) {
+		for _, mistyped.NodeGroup.Cluster = range clusters {
+			d.setSpec(mistyped)
+		}
+	}
+	mistype("401", "402", "403")
+	dynamic := mistyped
+	dynamic.PrivateIPAddress = ""
+	d.setSpec(dynamic)
+	d.setSpec(d.staticSpec())
+	if d.end(d.attempt(), true); d.privateEndpoints() != 1 {
+		t.Fatal("the step did not create the endpoint")
+	}
+	d.remove()
+	mistype("404", "405", "406")
+	return d
+}
+
+// The fleet reports the removal as failed, and the remedy in the error deletes the endpoint. The caller
+// can apply the remedy while the step that reports the error is still running.
 func TestRemoveAfterASkippedSetOfALostStepFails(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		d := drive(t)
-		mistyped := d.staticSpec()
-		mistyped.EndpointID.Name = "mistyped"
-		mistype := func(clusters ...string) {
-			for _, mistyped.NodeGroup.Cluster = range clusters {
-				d.setSpec(mistyped)
-			}
+	bothWays(t, "running", func(t *testing.T, running bool) {
+		d := removedAfterASkippedSet(t)
+		out := d.attempt()
+		if !running {
+			d.end(out, false)
 		}
-		freeAddress := func() {
-			dynamic := mistyped
-			dynamic.PrivateIPAddress = ""
-			d.setSpec(dynamic)
+		failed, _ := d.listed()
+		if !failed.Removing || !errors.Is(failed.Err(), endpoint.ErrConflict) {
+			t.Fatalf("%d private endpoints remain, and the member is %+v", d.privateEndpoints(), failed)
 		}
-		mistype("401", "402", "403")
-		freeAddress()
-		d.setSpec(d.staticSpec())
-		if d.end(d.attempt(), true); d.privateEndpoints() != 1 {
-			t.Fatal("the step did not create the endpoint")
-		}
-		d.remove()
-		mistype("404", "405", "406")
-		d.settle()
-		members, err := d.members(MembersFilter{})
-		d.must(err)
-		failed := members[len(members)-1]
-		if !failed.EndpointID.Equal(d.ids[0]) || !failed.Removing || !errors.Is(failed.Err(), endpoint.ErrConflict) {
-			t.Fatalf("%d private endpoints remain, and the last member is %s: %s", d.privateEndpoints(), failed.EndpointID.Name, failed.Error)
-		}
-		freeAddress()
+		dynamic := d.clouds.Spec
+		dynamic.EndpointID.Name, dynamic.NodeGroup.Cluster = "mistyped", "406"
+		d.setSpec(dynamic)
 		d.setSpec(failed.Spec)
 		d.remove()
+		if running {
+			d.end(out, false)
+		}
 		if d.settle(); d.privateEndpoints() > 0 || len(d.Refused) > 0 {
 			t.Errorf("%d private endpoints remain: %+v", d.privateEndpoints(), d.Refused)
+		}
+	})
+}
+
+// The caller repeats a removal that fails with Conflict. The private endpoint still exists, so Members
+// keeps listing it until it is released.
+func TestRepeatedRemoveKeepsTheConflictOfASkippedSet(t *testing.T) {
+	t.Parallel()
+	bothWays(t, "running", func(t *testing.T, running bool) {
+		d := removedAfterASkippedSet(t)
+		out := d.attempt()
+		if running {
+			d.remove()
+		}
+		d.end(out, false)
+		d.remove()
+		d.settle()
+		if member, _ := d.listed(); !errors.Is(member.Err(), endpoint.ErrConflict) || len(d.Unknown) > 0 {
+			t.Errorf("got the error %v, want a conflict; the status is %q", member.Err(), d.status(time.Time{}))
+		}
+		d.must(d.release())
+		if _, ok := d.listed(); ok {
+			t.Error("Members lists the released endpoint")
+		}
+	})
+}
+
+// The caller confirms a removal by waiting until Members no longer lists the endpoint. A removal that is
+// going to fail with Conflict is listed while it is pending.
+func TestMembersListsAPendingRemoveAfterASkippedSet(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := removedAfterASkippedSet(t)
+		if _, ok := d.listed(); !ok {
+			t.Errorf("Members does not list the endpoint, but Azure has %d private endpoints", d.privateEndpoints())
 		}
 	})
 }

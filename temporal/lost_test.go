@@ -2,12 +2,16 @@ package temporal
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // A lost step deletes the private endpoint, and then Set cancels the removal. The fleet finishes the
@@ -185,4 +189,47 @@ func TestReleaseWhileAStepMayReplaceAFailedEndpoint(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A step begins to replace a rejected endpoint, and then Azure throttles the fleet. The steps that finish
+// afterward do not report the endpoint as ready, even if the result of the first step is lost.
+func TestReplacedEndpointIsNotReadyAfterALostStep(t *testing.T) {
+	t.Parallel()
+	bothWays(t, "lost", func(t *testing.T, lost bool) {
+		d := rejectedWithReplacement(t)
+		d.end(d.attemptUntilDeletion(), lost)
+		d.must(d.clouds.Simulator.InjectFault(simulator.Fault{
+			Cloud: "azure", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, For: time.Hour,
+		}))
+		for range 20 {
+			time.Sleep(time.Minute)
+			d.stepOnce()
+		}
+		if member, ok := d.listed(); !ok || member.Ready {
+			t.Errorf("listed: %t, ready: %t, with %d registrations; the status is %q", ok, member.Ready, len(d.clouds.Simulator.Snapshot().Connections), d.status(time.Time{}))
+		}
+	})
+}
+
+// A running step begins a deletion just after a Release is accepted. Members lists the endpoint once, with
+// the error of the Release, so that its result can be passed to Set.
+func TestIgnoredReleaseIsListedOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := rejectedWithReplacement(t)
+		out := d.attemptUntilDeletion()
+		d.accept(change{Release: d.ids})
+		d.end(out, false)
+		d.settle()
+		if member, _ := d.listed(); !errors.Is(member.Err(), endpoint.ErrInvalidArgument) {
+			t.Errorf("got the error %v, want that of the Release", member.Err())
+		}
+		if unready, err := d.members(MembersFilter{Unready: true}); err != nil || len(unready) != 1 {
+			t.Errorf("got %d unready members and the error %v, want 1 member", len(unready), err)
+		}
+		d.setSpec(d.clouds.Spec)
+		if member, ok := d.listed(); !ok || member.Err() != nil {
+			t.Errorf("after Set, listed: %t, error: %v", ok, member.Err())
+		}
+	})
 }

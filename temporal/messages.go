@@ -106,11 +106,11 @@ func (e *entity) listen(ctx workflow.Context) error {
 
 // members returns the result of the Members Query.
 func (e *entity) members(filter MembersFilter) ([]Member, error) {
-	fleet, err := e.fleet()
+	fleet, refused, err := e.fleet()
 	if err != nil {
 		return nil, err
 	}
-	return filter.of(fleet, e.Refused), nil
+	return filter.of(fleet, refused), nil
 }
 
 // withWholeIDs returns specs that changes can tell apart by their EndpointID.
@@ -131,7 +131,7 @@ func (e *entity) set(specs []endpoint.Spec, config Config) {
 
 // checkSpecs is the validator of Set: specs that it refuses do not enter the history.
 func (e *entity) checkSpecs(_ workflow.Context, specs []endpoint.Spec) error {
-	fleet, err := e.fleet()
+	fleet, _, err := e.fleet()
 	if err != nil {
 		return err
 	}

@@ -164,7 +164,7 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 		for _, call := range calls {
 			call(want)
 		}
-		got, err := d.fleet()
+		got, _, err := d.fleet()
 		d.must(err)
 		return cmp.Diff(intentions(t, want), intentions(t, got))
 	}
@@ -224,7 +224,7 @@ func changeAtRandom(t *testing.T, r *rand.Rand, rough bool) {
 				time.Sleep(time.Until(next.Next))
 			}
 		}
-		fleet, err := d.fleet()
+		fleet, _, err := d.fleet()
 		if err != nil {
 			t.Fatal(err)
 		}

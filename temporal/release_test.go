@@ -169,7 +169,7 @@ func TestReleaseDuringAnAddressChange(t *testing.T) {
 				}
 				e.taken, e.Changes = e.Changes, nil
 				e.finish(out, time.Now())
-				fleet, err := e.fleet()
+				fleet, _, err := e.fleet()
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -320,7 +320,7 @@ func TestReleaseAfterACanceledRemovalIsRejectedOrTakesEffect(t *testing.T) {
 			return
 		}
 		d.settle()
-		fleet, err := d.fleet()
+		fleet, _, err := d.fleet()
 		if d.must(err); fleet.Len() != 0 {
 			t.Errorf("Release was accepted, but the fleet still manages the endpoint: %v", d.status(time.Time{}))
 		}

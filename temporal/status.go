@@ -2,6 +2,7 @@ package temporal
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -172,7 +173,8 @@ type MembersFilter struct {
 	Skip, Limit int
 }
 
-// of returns the selected members of a fleet, and then those whose specs were refused.
+// of returns the selected members of a fleet, and then the refused members that it does not have. An
+// endpoint that is in both is listed once, with both errors.
 func (f MembersFilter) of(fleet *endpoint.Fleet, refused []Member) []Member {
 	var members []Member
 	skip, limit := max(f.Skip, 0), f.Limit
@@ -196,13 +198,24 @@ func (f MembersFilter) of(fleet *endpoint.Fleet, refused []Member) []Member {
 			members = append(members, m)
 		}
 	}
+	unlisted := map[string]error{}
+	for _, m := range refused {
+		unlisted[key(m.EndpointID)] = m.Err()
+	}
 	for _, m := range fleet.Members() {
+		k := key(m.Spec.EndpointID)
+		if err, ok := unlisted[k]; ok {
+			m.Err = errors.Join(m.Err, err)
+			delete(unlisted, k)
+		}
 		if !f.Unready || !m.Ready || m.Err != nil {
 			add(func() Member { return newMember(m) })
 		}
 	}
 	for _, m := range refused {
-		add(func() Member { return m })
+		if _, ok := unlisted[key(m.EndpointID)]; ok {
+			add(func() Member { return m })
+		}
 	}
 	return members
 }

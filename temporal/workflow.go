@@ -1,6 +1,7 @@
 package temporal
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -24,7 +25,7 @@ type State struct {
 	Changes changes `json:",omitempty"`
 	// Last is the result of the last step, without its fleet.
 	Last stepOutput `json:",omitzero"`
-	// Refused are members that no step could set or release, each with its error.
+	// Refused are members that no step could set, remove or release, each with its error.
 	Refused []Member `json:",omitempty"`
 	// Unknown are endpoints passed to Remove or Release that were not in the fleet.
 	Unknown []EndpointID `json:",omitempty"`
@@ -249,9 +250,11 @@ func (e *entity) abandon() {
 // finish records the result of the running step.
 func (e *entity) finish(out stepOutput, now time.Time) {
 	e.Fleet, out.Fleet = out.Fleet, nil
-	e.Refused = append(e.Refused, e.Changes.withoutChanged(out.Refused)...)
+	e.Refused = append(e.Refused, e.Changes.uncleared(out.Refused)...)
 	if e.taken.drops() {
-		e.Unknown = out.Unknown
+		e.Unknown = without(out.Unknown, func(id EndpointID) bool { // Members still lists a failed removal
+			return slices.ContainsFunc(e.Refused, func(m Member) bool { return m.Removing && m.EndpointID.Equal(id) })
+		})
 	}
 	out.Refused, out.Unknown, e.Lost = nil, nil, false
 	if releases := e.taken.releases(); len(releases) > 0 && !out.Released { // by a worker of an earlier release
@@ -337,16 +340,16 @@ func (e *entity) left() State {
 func (e *entity) accept(one change) {
 	e.accepted++
 	e.Changes = e.Changes.with(one)
-	e.Refused = changes{one}.withoutChanged(e.Refused)
+	e.Refused = changes{one}.uncleared(e.Refused)
 }
 
-// fleet returns the fleet with all accepted changes.
-func (e *entity) fleet() (*endpoint.Fleet, error) {
-	fleet, err := e.Fleet.unpack()
-	if err != nil {
-		return nil, err
+// fleet returns the fleet with all accepted changes, and the members that are refused once steps have
+// applied those changes.
+func (e *entity) fleet() (fleet *endpoint.Fleet, refused []Member, err error) {
+	if fleet, err = e.Fleet.unpack(); err != nil {
+		return nil, nil, err
 	}
-	e.taken.apply(fleet)
-	e.Changes.apply(fleet)
-	return fleet, nil
+	running, _ := e.taken.apply(fleet)
+	pending, _ := e.Changes.apply(fleet)
+	return fleet, slices.Concat(e.Refused, e.Changes.uncleared(running), pending), nil
 }
