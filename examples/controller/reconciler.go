@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -111,10 +113,22 @@ func dropForeignStatus(ctx context.Context, object *PrivateEndpoint) {
 	otherEndpoint := status.EndpointID != "" && !strings.HasSuffix(strings.ToLower(status.EndpointID), "/"+endpointName(object))
 	if otherUID || otherEndpoint {
 		ctrl.LoggerFrom(ctx).Info("Ignoring the status of another object. Its endpoint is kept. Delete the endpoint if that object no longer exists",
-			"endpointID", status.EndpointID, "objectUID", status.ObjectUID)
+			"endpointID", cmp.Or(status.EndpointID, presumedEndpoint(object, status.ObjectUID)), "objectUID", status.ObjectUID)
 		*status = PrivateEndpointStatus{}
 	}
 	status.ObjectUID = object.UID
+}
+
+// presumedEndpoint returns the ID of the endpoint that an object would have with another UID, or only the
+// name if the spec is invalid. A status has no endpointID until its endpoint is connected.
+func presumedEndpoint(object *PrivateEndpoint, uid types.UID) string {
+	original := object.DeepCopy()
+	original.UID = uid
+	spec, err := specOf(original)
+	if err != nil {
+		return endpointName(original)
+	}
+	return spec.ID().String()
 }
 
 // connect takes one step toward a working endpoint, and returns the pause before the next.
@@ -198,8 +212,25 @@ func (r *reconciler) saveStatus(ctx context.Context, before, object *PrivateEndp
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	before.Status.ObjectUID = "" // always send the UID, because the patch may reach a new object with the same name
-	return r.kube.Status().Patch(ctx, object, client.MergeFrom(before))
+	// Send every field, because the patch may reach a new object with the same name, or a status that was
+	// just restored from a backup. The UID must never be stored next to another object's state.
+	status := object.Status
+	patch, err := json.Marshal(map[string]any{"status": map[string]any{
+		"objectUID": status.ObjectUID, "state": nullIfEmpty(status.State), "endpointID": nullIfEmpty(status.EndpointID),
+		"host": nullIfEmpty(status.Host), "conditions": status.Conditions,
+	}})
+	if err != nil {
+		return err
+	}
+	return r.kube.Status().Patch(ctx, object, client.RawPatch(types.MergePatchType, patch))
+}
+
+// nullIfEmpty returns the value of a field in a merge patch, where null deletes the field.
+func nullIfEmpty(value string) any {
+	if value == "" {
+		return nil
+	}
+	return value
 }
 
 // reportProgress sets the conditions for a step that is not the last, and returns the pause.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -90,6 +91,55 @@ func TestDeletedEndpointIsNotReadyAfterAFailedStatusUpdate(t *testing.T) {
 		}
 		if meta.IsStatusConditionTrue(object.Status.Conditions, conditionReady) {
 			t.Error("the deleted endpoint is reported as ready")
+		}
+	})
+}
+
+// An object is backed up while it is connecting, so its status has a state but no endpointID. The backup
+// tool restores that status into a copy while the controller waits for a cloud, in a call that changes
+// only the copy's conditions. Deleting the copy spares the original's endpoint.
+func TestStatusRestoredDuringACallIsStillForeign(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		production, drill := newOffline(t), newOffline(t)
+		drill.clouds, drill.endpoints = production.clouds, production.endpoints
+		original := production.create("11111111-0000")
+		request := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(original)}
+		_, err := production.Reconcile(t.Context(), request)
+		check(t, err)
+		check(t, production.kube.Get(t.Context(), request.NamespacedName, original))
+		backup := original.DeepCopy().Status
+		production.connected(original)
+
+		restored := drill.create("22222222-0000")
+		restored.Spec.Database.PasswordSecretName = "not-restored-yet"
+		check(t, drill.kube.Update(t.Context(), restored))
+		drill.run(restored)
+		restored.Spec.Database.PasswordSecretName = "password"
+		check(t, drill.kube.Update(t.Context(), restored))
+		drill.endpoints = slowEndpoints{production.endpoints, func() {
+			restored.Status = backup
+			check(t, drill.kube.Status().Update(t.Context(), restored))
+		}}
+		if _, err := drill.Reconcile(t.Context(), request); !apierrors.IsConflict(err) {
+			check(t, err)
+		}
+		drill.endpoints = production.endpoints
+		if drill.deleted(restored); !production.exists(original.Status.EndpointID) {
+			t.Error("the finalizer of the copy deleted the original's endpoint")
+		}
+	})
+}
+
+// A status that was backed up while its object was connecting has no endpointID. The log has the ID anyway.
+func TestForeignStatusWithoutEndpointIDIsLoggedWithTheID(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		production, drill := newOffline(t), newOffline(t)
+		original, restored := production.create("11111111-0000"), drill.create("22222222-0000")
+		production.connected(original)
+		restored.Status = PrivateEndpointStatus{State: original.Status.State, ObjectUID: original.UID}
+		check(t, drill.kube.Status().Update(t.Context(), restored))
+		if drill.connected(restored); !strings.Contains(drill.log.String(), original.Status.EndpointID) {
+			t.Errorf("the log does not report %s: %s", original.Status.EndpointID, &drill.log)
 		}
 	})
 }
