@@ -36,9 +36,11 @@ const defaultInterval = time.Minute
 // to Azure.
 const maxSecondLooks = 200
 
-// maxVerdictAge is how old a second look may be when the audit ends, for example after throttling. With
+// maxVerdictAge returns how old a second look may be when the audit ends, for example after throttling. With
 // the lag of that read, it is less than the 5 minutes that an endpoint takes to become Active (documented).
-const maxVerdictAge = 5*time.Minute - defaultConfirmAfter
+func (c *Client) maxVerdictAge() time.Duration {
+	return max(5*time.Minute-max(c.confirmAfter(), defaultConfirmAfter), decidedFor)
+}
 
 // Audit looks for what was left behind or is broken: private endpoints that lead to
 // an endpoint service of TiDB Cloud but are not registered there, registrations
@@ -120,7 +122,7 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 		}
 	}
 	for i, at := range readAt {
-		if time.Since(at) > maxVerdictAge && len(a.findings[i].SafeToDelete) > 0 {
+		if time.Since(at) > a.client.maxVerdictAge() && len(a.findings[i].SafeToDelete) > 0 {
 			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, lookAgain
 		}
 	}

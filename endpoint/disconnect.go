@@ -17,7 +17,7 @@ type DisconnectOptions struct {
 // Disconnect requires only the spec's NodeGroup and EndpointID. It is idempotent, and it also works
 // after the cluster has been deleted. A resource that it did not delete itself counts as gone after
 // reads over [ClientOptions].ConfirmAfter have not found it. Once a cloud has accepted a deletion, one
-// such read can suffice, so a wrong response can end the wait before that deletion has finished.
+// such read can suffice, so a stale or wrong read can end the wait before that deletion has finished.
 //
 // A private endpoint that the spec does not describe is left alone and gives an error that matches
 // [ErrMismatch]: it targets another service, or differs from a subnet, IP address or network interface
@@ -70,7 +70,8 @@ type UnregisterOptions struct {
 //
 // If TiDB Cloud does not list a registration, there is nothing to do. Because the list may be stale,
 // Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
-// registered, or if its connection in Azure is Pending or Approved.
+// registered, or if its connection in Azure is Pending or Approved. Once TiDB Cloud has accepted the
+// deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
 // [ErrMismatch]. A new endpoint in the same subnet counts as the same endpoint, unless its registration

@@ -121,22 +121,23 @@ func (id identity) restrict(g goal) goal {
 	return g
 }
 
-// sparingLaterRegistrations returns a goal that does not delete what has replaced the caller's registration,
-// unless the call's first read showed it as registered.
-func sparingLaterRegistrations(g goal, first Connection) goal {
-	if first.Status.Acceptable() {
-		first.ID = ""
+// sparingLaterRegistrations returns a goal that deletes only the caller's registration, or the one that
+// existed when the call began. If neither is known, the registration must belong to the first private endpoint.
+func sparingLaterRegistrations(g goal, first EndpointSnapshot) goal {
+	if first.Connection.Status.Acceptable() {
+		first.Connection.ID = ""
 	}
 	rules := g.rules
 	g.rules = func(spec Spec, now situation) (Action, error) {
 		action, err := rules(spec, now)
-		earlier := cmp.Or(first.ID, now.recorded)
-		switch c := now.endpoint.Connection; {
-		case action != ActionUnregister || c.ID == now.recorded || now.Begun.unregister:
-		case c.Status == StatusDiscovered:
+		e, earlier := now.endpoint, cmp.Or(first.Connection.ID, now.recorded)
+		replaced := e.ProvisioningState != "" && (interfaceKey(e) != interfaceKey(first) || e.alive() && !first.alive())
+		switch {
+		case action != ActionUnregister || e.Connection.ID == now.recorded || now.Begun.unregister:
+		case e.Connection.Status == StatusDiscovered:
 			return ActionNone, nil // deleting it would disconnect an endpoint that can still be accepted
-		case earlier != "" && c.ID != earlier:
-			return ActionNone, nameReused(now.endpoint, "was registered again after registration "+earlier+" was deleted")
+		case earlier == "" && replaced, earlier != "" && e.Connection.ID != earlier:
+			return ActionNone, nameReused(e, "has the new registration "+e.Connection.ID)
 		}
 		return action, err
 	}

@@ -17,7 +17,13 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if goal.registrationOnly {
 		run.recorded, run.Unproven = known.registration, known.registered || last.Connection.Status.registered() || last.alive()
-		run.goal = sparingLaterRegistrations(run.goal, e.Snapshot().Connection)
+		first := e.Snapshot()
+		if time.Since(start) > run.client.confirmAfter() {
+			first = last // the endpoint may have been replaced during that read
+		} else if first.ProvisioningState == "" && first.Connection.ID == "" {
+			first, first.Connection = last, Connection{} // that read may be older than the endpoint
+		}
+		run.goal = sparingLaterRegistrations(run.goal, first)
 	}
 	if err == nil {
 		err = run.finish(ctx)

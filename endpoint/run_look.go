@@ -43,10 +43,14 @@ func (r *run) refreshAzure(ctx context.Context) error {
 	if err := r.readAzure(ctx); err != nil {
 		return err
 	}
-	if r.azureRead = start; time.Since(start) > r.client.confirmAfter() && !r.ServiceGone {
-		return r.recheckConnection(ctx, true)
+	if r.azureRead = start; time.Since(start) <= r.client.confirmAfter() || r.ServiceGone {
+		return nil
 	}
-	return nil
+	before := r.endpoint.Snapshot().Connection.ID
+	if err := r.recheckConnection(ctx, true); err != nil || r.endpoint.Snapshot().Connection.ID == before {
+		return err
+	}
+	return r.refreshAzure(ctx) // the slow read may be older than this registration
 }
 
 func (r *run) readAzure(ctx context.Context) error {

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -115,6 +117,52 @@ func TestAuditCountsTheAgeOfAListFromItsRequest(t *testing.T) {
 		}
 		for _, f := range audit.Findings {
 			if strings.EqualFold(f.EndpointID, specs[1].EndpointID.String()) && len(f.SafeToDelete) > 0 {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+			}
+		}
+	})
+}
+
+// Reads lag by 200 seconds, so the caller has raised ConfirmAfter and the audit's interval to four minutes. An
+// endpoint is accepted between the two reads, and the second read of another candidate is throttled for under
+// three minutes. When the audit ends, the endpoint works, so it is not safe to delete.
+func TestAuditCountsARaisedConfirmAfterInTheAgeOfAVerdict(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const lag, raised = 200 * time.Second, 4 * time.Minute
+		clouds, err := endpointtest.New(&endpointtest.Options{
+			Simulator:       simulator.Options{ReadLag: simulator.ReadLag{Azure: lag, TiDBCloud: lag, Steady: true}},
+			EndpointOptions: endpoint.ClientOptions{ConfirmAfter: raised},
+		})
+		check(t, err)
+		w := testbed{clouds, t}
+		specs, _ := several(w.Spec, 2)
+		for _, spec := range specs {
+			w.startCreating(spec)
+			time.Sleep(time.Hour)
+		}
+		created, err := w.Azure.GetPrivateEndpoint(t.Context(), specs[0].EndpointID, nil)
+		check(t, err)
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: specs[1].EndpointID.String(), Kind: simulator.FaultKindRefuse,
+			Status: http.StatusTooManyRequests, Code: "TooManyRequests", RetryAfter: 55 * time.Second, Times: 3,
+		}))
+		var audit *endpoint.Audit
+		audited := make(chan error, 1)
+		go func() {
+			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			result, err := w.Client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: raised})
+			audit = result
+			audited <- err
+		}()
+		time.Sleep(time.Minute)
+		registration := w.register(specs[0], created.PrivateIPAddress)
+		check(t, <-audited)
+		if state := w.stateOf(registration); state != "ACTIVE" {
+			t.Fatal("when the audit ends, the registration is", state)
+		}
+		for _, f := range audit.Findings {
+			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
 				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
 			}
 		}

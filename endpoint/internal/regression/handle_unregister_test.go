@@ -3,7 +3,9 @@ package regression
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -170,6 +172,105 @@ func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
 		}()
 		for w.stateOf(old) != "" {
 			time.Sleep(time.Second)
+		}
+		err := ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if connectErr := <-replaced; connectErr != nil || w.registrations() == 0 {
+			t.Errorf("Unregister returns %v, and has broken the replacement: %v", err, connectErr)
+		}
+	})
+}
+
+// throttledHandle returns an Endpoint, and a function that makes its matching requests get 429 for a while.
+func (w testbed) throttledHandle(matches func(*http.Request) bool) (*endpoint.Endpoint, func(time.Duration)) {
+	w.t.Helper()
+	var until time.Time
+	ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		if matches(r) && time.Now().Before(until) {
+			return tooMany(r, "55")
+		}
+		return w.Simulator.Do(r)
+	}))
+	return ep, func(d time.Duration) { until = time.Now().Add(d) }
+}
+
+// Unregister reads its private endpoint, and Azure then throttles the read of the network interface for minutes.
+// Meanwhile the endpoint is disconnected, and over two minutes later another team uses the name in another
+// subnet. Unregister must spare that team's registration.
+func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		ep, throttle := w.throttledHandle(func(r *http.Request) bool { return strings.Contains(r.URL.Path, "/networkInterfaces/") })
+		throttle(7 * time.Minute)
+		unregistered := make(chan error, 1)
+		go func() { unregistered <- ep.Unregister(t.Context(), nil) }()
+		time.Sleep(time.Second)
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		time.Sleep(130 * time.Second)
+		registration := w.connectByHand(theirs)
+		err := <-unregistered
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); w.stateOf(registration) != "ACTIVE" {
+			t.Errorf("Unregister returns %v, and has deleted the registration of another subnet", err)
+		}
+	})
+}
+
+// Unregister is called for a rejected endpoint, and one cloud throttles its first read for minutes.
+// Meanwhile the owner replaces the endpoint. The new registration is first listed during the call, so
+// Unregister must spare it.
+func TestThrottledUnregisterSparesAReplacement(t *testing.T) {
+	t.Parallel()
+	for _, cloud := range []string{"Azure", "TiDB Cloud"} {
+		bubble(t, cloud, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+			ep, throttle := w.throttledHandle(func(r *http.Request) bool {
+				if cloud == "Azure" {
+					return readsEndpoint(r, w.Spec)
+				}
+				return r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/privateEndpointConnections")
+			})
+			throttle(6 * time.Minute)
+			spec, unregistered := w.Spec, make(chan error, 1)
+			spec.MaxReplacements = 1
+			go func() { unregistered <- ep.Unregister(t.Context(), nil) }()
+			_, connectErr := w.process().Connect(t.Context(), spec, nil)
+			err := <-unregistered
+			if wantNilOr(t, err, endpoint.ErrMismatch); connectErr != nil || w.registrations() == 0 {
+				t.Errorf("Unregister returns %v, and has broken the replacement: %v", err, connectErr)
+			}
+		})
+	}
+}
+
+// The owner of a rejected endpoint replaces it, and has just deleted the old registration. An Endpoint of that
+// registration is refreshed while Azure still has the old private endpoint. Unregister must spare the
+// replacement that is registered during the call, as it does without the Refresh.
+func TestUnregisterAfterARefreshSparesAReplacement(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		old := w.connect(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ep, spec, replaced := w.handle(w.Client), w.Spec, make(chan error, 1)
+		spec.MaxReplacements = 1
+		go func() {
+			_, err := w.process().Connect(t.Context(), spec, nil)
+			replaced <- err
+		}()
+		for w.stateOf(old.Connection.ID) != "" {
+			time.Sleep(time.Second)
+		}
+		if check(t, ep.Refresh(t.Context(), nil)); ep.Snapshot().NetworkInterfaceID != old.NetworkInterfaceID {
+			t.Fatal("Refresh does not show the old private endpoint")
 		}
 		err := ep.Unregister(t.Context(), nil)
 		wantNilOr(t, err, endpoint.ErrMismatch)
