@@ -2,11 +2,11 @@ package main
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // waitForCurrentReads waits until both clouds show every change that preceded the run, such as a
@@ -34,7 +34,7 @@ func (r *fleetRun) recheck(ctx context.Context) map[int]error {
 	if len(broken) > 0 && ctx.Err() == nil { // a read can be older than a connection that this run has made
 		r.session.progress.say("confirm", "could not confirm that all listed endpoints are still connected; checking again in 2 minutes")
 		_ = pipeline.Sleep(ctx, r.session.real(confirmAfter))
-		broken = r.unconnected(ctx, slices.DeleteFunc(entries, func(i int) bool { return broken[i] == nil }))
+		broken = r.unconnected(ctx, entries) // any member may have broken during the wait
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -43,7 +43,7 @@ func (r *fleetRun) recheck(ctx context.Context) map[int]error {
 }
 
 // unconnected reads the members with the given indexes once, and returns an error for each member
-// that is not connected or cannot be read.
+// that is not connected, is about to lose its cluster, or cannot be read.
 func (r *fleetRun) unconnected(ctx context.Context, entries []int) map[int]error {
 	var specs []endpoint.Spec
 	for _, i := range entries {
@@ -55,6 +55,11 @@ func (r *fleetRun) unconnected(ctx context.Context, entries []int) map[int]error
 	for result := range r.session.client.PlanAll(ctx, specs, &endpoint.PlanAllOptions{Concurrency: r.options.concurrency}) {
 		if i, p := entries[result.Index], result.Plan; result.Err != nil {
 			errs[i] = result.Err
+		} else if state := p.Service.ClusterState; state == tidbcloud.ClusterStateDeleting || state == tidbcloud.ClusterStateDeleted {
+			errs[i] = &endpoint.Error{
+				Op: "check endpoint", Resource: p.Endpoint.ID.String(), Err: endpoint.ErrNotFound,
+				Found: "its cluster " + p.Service.NodeGroup.Cluster + " is " + string(state), Remedy: "use another cluster for the entry, or remove the entry",
+			}
 		} else if len(p.Actions) > 0 {
 			errs[i] = &endpoint.Error{
 				Op: "check endpoint", Resource: p.Endpoint.ID.String(), Err: endpoint.CodeNotReady,

@@ -110,3 +110,59 @@ func TestPruningWarnsOfAClusterThatWasPausedAfterThePlan(t *testing.T) {
 		}
 	})
 }
+
+// One listed endpoint cannot be read for 90 seconds, so pruning waits 2 more minutes. Meanwhile,
+// the endpoint that replaces the old one is rejected. Pruning must keep the old endpoint.
+func TestPruningRechecksEveryListedEndpointAfterItsSecondWait(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("old", "new", "other"))
+		time.Sleep(time.Hour)
+		id := f.onlyID("new").String()
+		time.AfterFunc(110*time.Second, func() {
+			f.check(f.sim.InjectFault(simulator.Fault{Path: "privateEndpoints/other", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 90 * time.Second}))
+		})
+		time.AfterFunc(130*time.Second, func() { f.check(f.sim.RejectConnection(id, "by mistake")) })
+		d, err := f.another().planFleet(shop("new", "other")).apply(t.Context())
+		if len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
+			t.Errorf("got %v and %q, want a failure that keeps the old endpoint", err, d.rows)
+		}
+	})
+}
+
+// A file moves an application to another cluster, which somebody deletes by mistake. The new endpoint
+// will never work again, so pruning must keep the old one and fail.
+func TestPruningKeepsTheOldEndpointIfTheNewClusterIsBeingDeleted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		entry := "new\n  cluster: '" + second + "'"
+		f.applyFleet(shop("a", "old", entry))
+		time.Sleep(time.Hour)
+
+		_, err := f.s.tidb.BeginDeleteCluster(t.Context(), second, nil)
+		f.check(err)
+		time.Sleep(time.Second)
+
+		d, err := f.another().planFleet(shop("a", entry)).apply(t.Context())
+		if len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
+			t.Errorf("got %v and %q, want a failure that keeps the old endpoint", err, d.rows)
+		}
+	})
+}
+
+// The plan has read the cluster before its deletion starts.
+func TestPruningKeepsTheOldEndpointIfTheNewClusterIsDeletedAfterThePlan(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		entry := "new\n  cluster: '" + second + "'"
+		f.applyFleet(shop("a", "old", entry))
+		time.Sleep(time.Hour)
+		time.AfterFunc(115*time.Second, func() {
+			_, err := f.s.tidb.BeginDeleteCluster(t.Context(), second, nil)
+			f.check(err)
+		})
+		d, err := f.another().planFleet(shop("a", entry)).apply(t.Context())
+		if len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
+			t.Errorf("got %v and %q, want a failure that keeps the old endpoint", err, d.rows)
+		}
+	})
+}
