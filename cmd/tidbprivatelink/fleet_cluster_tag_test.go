@@ -43,3 +43,37 @@ func TestPruningReportsARegistrationThatContradictsTheClusterTag(t *testing.T) {
 		})
 	}
 }
+
+// An endpoint is handed over to a fleet with the fleet's cluster in its tag, but it is registered with a
+// cluster that the file does not use. Its deletion in Azure starts just before or after the plan. The plan
+// has read the registration, so pruning must delete it, fail or warn.
+func TestPruningReportsARegistrationAtAClusterOutsideTheFile(t *testing.T) {
+	for _, when := range []string{"after the plan", "just before the plan"} {
+		t.Run(when, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a"))
+				f.connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "b")
+				f.setTags("b", map[string]string{ownertag.Fleet: "shop", ownertag.Cluster: f.s.defaults.cluster})
+				time.Sleep(time.Hour)
+
+				var r *fleetRun
+				if when == "after the plan" {
+					r = f.another().planFleet(shop("a"))
+					f.deleteInAzure(f.onlyID("b"))
+				} else {
+					_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("b"), nil)
+					f.check(err)
+					r = f.another().planFleet(shop("a"))
+				}
+				d, err := r.apply(t.Context())
+				if f.refusal(err); err != nil {
+					return
+				}
+				time.Sleep(time.Hour)
+				if len(d.warnings) == 0 && f.hasRegistration("b") {
+					t.Errorf("pruning succeeded without a warning, but the registration of b remains: %q", d.rows)
+				}
+			})
+		})
+	}
+}

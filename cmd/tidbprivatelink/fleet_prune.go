@@ -45,11 +45,8 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		// Otherwise the entries show whether the cluster of the environment or profile is meant.
 		scope.Cluster = cmp.Or(scope.Cluster, d.cluster)
 	}
-	subnet, _ := n.subnetID(d, cmp.Or(w.subnet, d.subnet)) // it only helps to find the subscription
-	scope.ResourceGroup = prune.ResourceGroup{
-		SubscriptionID: cmp.Or(n.subscription, subnet.SubscriptionID, d.subscription),
-		Name:           cmp.Or(n.resourceGroup, subnet.ResourceGroupName, d.resourceGroup),
-	}
+	subnet, _ := n.subnetID(d, cmp.Or(w.subnet, d.subnet)) // it only helps to find the subscription and resource group
+	scope.ResourceGroup.SubscriptionID, scope.ResourceGroup.Name = n.placement(d, subnet)
 	if len(listed) == 0 && scope.ResourceGroup.SubscriptionID == "" {
 		return misused("cannot search for the fleet's endpoints because no subscription is specified; use --subscription, or set \"subscription\" under \"defaults\" in the file")
 	}

@@ -63,20 +63,24 @@ func (n names) endpointID(d defaults, subnet privatelink.SubnetID, text string) 
 		id, err := privatelink.ParsePrivateEndpointID(typedID(text))
 		return id, usage("ENDPOINT", err)
 	}
-	id := privatelink.PrivateEndpointID{SubscriptionID: n.subscription, ResourceGroupName: n.resourceGroup, Name: failure.Pasted(text)}
-	if id.SubscriptionID == "" && subnet != (privatelink.SubnetID{}) {
-		// Azure wants both in one subscription, which is the only one to have the group.
-		id.SubscriptionID = subnet.SubscriptionID
-		if !strings.EqualFold(subnet.SubscriptionID, d.subscription) {
-			id.ResourceGroupName = cmp.Or(id.ResourceGroupName, subnet.ResourceGroupName)
-		}
-	}
-	id.SubscriptionID = cmp.Or(id.SubscriptionID, d.subscription)
-	id.ResourceGroupName = cmp.Or(id.ResourceGroupName, d.resourceGroup, subnet.ResourceGroupName)
+	id := privatelink.PrivateEndpointID{Name: failure.Pasted(text)}
+	id.SubscriptionID, id.ResourceGroupName = n.placement(d, subnet)
 	if missing := missingFlags(id.SubscriptionID, id.ResourceGroupName); missing != "" {
 		return id, &unnamedError{misused("cannot locate endpoint %q by name alone; pass its full resource ID, or add %s", text, missing), missing}
 	}
 	return id, usage("ENDPOINT", id.Validate())
+}
+
+// placement returns the subscription and resource group of an endpoint that is specified by name.
+// Either is "" if nothing sets it.
+func (n names) placement(d defaults, subnet privatelink.SubnetID) (subscription, resourceGroup string) {
+	// Azure requires an endpoint to be in the subscription of its subnet.
+	subscription = cmp.Or(n.subscription, subnet.SubscriptionID, d.subscription)
+	if n.subscription == "" && !strings.EqualFold(subscription, d.subscription) {
+		// The default resource group belongs to the default subscription.
+		return subscription, cmp.Or(n.resourceGroup, subnet.ResourceGroupName)
+	}
+	return subscription, cmp.Or(n.resourceGroup, d.resourceGroup, subnet.ResourceGroupName)
 }
 
 // missingFlags lists the flags that must be added to identify a resource group, or returns "".

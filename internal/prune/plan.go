@@ -21,8 +21,8 @@ type Scope struct {
 	// Cluster and ResourceGroup are the defaults of the fleet. They may be empty.
 	Cluster       string
 	ResourceGroup ResourceGroup
-	// AllClusters also deletes the fleet's endpoints at other clusters. Without it, a file that is
-	// applied to a staging cluster cannot delete what the same file created for production.
+	// AllClusters also deletes the fleet's endpoints at clusters that neither Cluster nor Listed uses.
+	// Without it, a single listed endpoint still puts all of the fleet's endpoints at its cluster in scope.
 	AllClusters bool
 }
 
@@ -118,8 +118,9 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	current, services := map[string]registration{}, services{}
 	for _, r := range registrations {
 		id, orphaned := key(r.id), false
-		// A cluster leaves the scope with its last entry, but the resource group often stays.
-		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) {
+		// A cluster leaves the scope with its last entry, but the resource group often stays. The
+		// registrations of an owned endpoint always matter, because only an orphan may contradict its tag.
+		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) || f.owns(found[id].PrivateEndpoint) {
 			orphaned, err = f.orphaned(ctx, r, found, services)
 			if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
 				return Plan{}, err
@@ -159,7 +160,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 				target.Err = errNoCluster
 			} else if !inScope(cluster) {
 				target.Err = ErrOtherCluster
-			} else if r, ok := current[id]; ok && inScope(r.ClusterID) && lasting(r.EndpointState) && !tagAllows(e.PrivateEndpoint, r) {
+			} else if r, ok := current[id]; ok && lasting(r.EndpointState) && !tagAllows(e.PrivateEndpoint, r) {
 				target.Err = &endpoint.Error{
 					Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
 					Found:  "it is registered with another cluster or node group than its " + ownertag.Cluster + " tag specifies, so it was not deleted",
@@ -172,7 +173,8 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	return plan, nil
 }
 
-// tagAllows reports whether an endpoint's cluster tag agrees with a registration.
+// tagAllows reports whether an endpoint's cluster tag agrees with a registration. A tag without a node
+// group agrees with every node group of its cluster, because a tag that was set by hand may omit it.
 func tagAllows(e privatelink.PrivateEndpoint, r registration) bool {
 	tagged := nodeGroupOf(e)
 	return tagged.Cluster == r.ClusterID && (tagged.ID == "" || tagged.ID == r.TidbNodeGroupID)
