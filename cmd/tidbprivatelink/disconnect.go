@@ -46,6 +46,10 @@ If Azure does not have the selected endpoint, the command prints a warning for e
 and registration with the same name. If the resource group is only a default, and the cluster has a
 matching endpoint in another group, the command fails and prints that endpoint's resource ID.
 
+If your profile's subnet is outside your default subscription, a name refers to the endpoint in the
+subnet's subscription. If the default subscription also has a matching endpoint, the command fails
+and prints both resource IDs.
+
 You are prompted for confirmation. In scripts, pass --yes.
 
 To avoid deleting someone else's endpoint with the same name, pass --subnet. The command never

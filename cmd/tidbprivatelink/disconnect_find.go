@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
@@ -50,7 +51,7 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	// Disconnect reports any other error, and explains what it means for the deletion.
 	if _, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true}); !errors.Is(err, endpoint.ErrNotFound) {
 		d.inAzure = err == nil
-		return d, nil
+		return d, n.checkDefaultSubscription(ctx, s, w, text, d.spec)
 	}
 	found, source := s.namesakes(ctx, d.spec.NodeGroup, id), "the cluster"
 	if errors.Is(found.tidbErr, endpoint.ErrNotFound) || errors.Is(found.tidbErr, endpoint.ErrPermission) {
@@ -58,10 +59,13 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	} else if found.tidbErr != nil {
 		return d, found.tidbErr
 	}
-	if others := found.matching(d.spec); nameAlone(text) && !containsID(others, id) {
-		if err := n.checkDefaultGroup(id, source, others); err != nil {
-			return d, err
-		}
+	if matches := found.matching(d.spec); containsID(matches, id) {
+		err = n.checkDefaultSubscription(ctx, s, w, text, d.spec)
+	} else if nameAlone(text) {
+		err = n.checkDefaultGroup(id, source, matches)
+	}
+	if err != nil {
+		return d, err
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, nameAlone(text))
 	return d, ctx.Err()
@@ -105,10 +109,44 @@ func (s *session) checkSearched(id privatelink.PrivateEndpointID, candidate stri
 	case listErr == nil || errors.Is(listErr, endpoint.ErrNotFound):
 		return nil
 	case errors.Is(listErr, endpoint.ErrPermission):
-		s.warn(fmt.Sprintf("selected %s, but your credential cannot list subscription %s, which may have another endpoint named %s; to select an endpoint unambiguously, pass its resource ID", candidate, id.SubscriptionID, id.Name))
+		s.warnOfUnsearched(id, candidate)
 		return nil
 	}
-	return fmt.Errorf("check that only one endpoint is named %q (to skip this search, pass the endpoint's resource ID): %w", id.Name, listErr)
+	return searchFailed(id.Name, listErr)
+}
+
+// warnOfUnsearched warns that the subscription of id may have another endpoint with the name of id.
+func (s *session) warnOfUnsearched(id privatelink.PrivateEndpointID, selected string) {
+	s.warn(fmt.Sprintf("selected %s, but your credential cannot list subscription %s, which may have another endpoint named %s; to select an endpoint unambiguously, pass its resource ID", selected, id.SubscriptionID, id.Name))
+}
+
+func searchFailed(name string, err error) error {
+	return fmt.Errorf("check that only one endpoint is named %q (to skip this search, pass the endpoint's resource ID): %w", name, err)
+}
+
+// checkDefaultSubscription returns an error if only the profile's subnet selects the subscription of
+// spec, and the argument text may also refer to an endpoint in the default subscription.
+func (n names) checkDefaultSubscription(ctx context.Context, s *session, w wish, text string, spec endpoint.Spec) error {
+	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: s.defaults.subscription, Name: spec.EndpointID.Name}
+	if !nameAlone(text) || n.subscription != "" || w.subnet != "" || other.SubscriptionID == "" || strings.EqualFold(other.SubscriptionID, selected.SubscriptionID) {
+		return nil
+	}
+	found := s.namesakes(ctx, spec.NodeGroup, other)
+	matches, _ := names{subscription: other.SubscriptionID, resourceGroup: n.resourceGroup}.partition(found.matching(endpoint.Spec{}))
+	unsearched := found.azureErr != nil && !absent(found.azureErr)
+	switch {
+	case ctx.Err() != nil:
+		return searchFailed(other.Name, ctx.Err())
+	case len(matches) > 0:
+		return fmt.Errorf("your profile's subnet is not in the default subscription %s, and %w", other.SubscriptionID, ambiguous(other.Name, append(matches, selected.String())))
+	case errors.Is(found.azureErr, endpoint.ErrTemporary):
+		return searchFailed(other.Name, found.azureErr)
+	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && (unsearched || len(found.endpoints) > 0):
+		return searchFailed(other.Name, found.tidbErr)
+	case unsearched: // the credential need not work in a subscription that the command does not use
+		s.warnOfUnsearched(other, selected.String())
+	}
+	return nil
 }
 
 // candidates returns the cluster's endpoints in the selected scope. If there are none, it returns an
