@@ -101,6 +101,7 @@ func (m *member) updateClaim() {
 		m.TakenBack = nil
 	}
 	m.narrowClaim(now.endpoint)
+	m.created = m.created && !m.Begun.accept // a read has shown the new endpoint, and any registration is now its own
 	if m.created && !now.endpoint.Connection.Status.registered() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
@@ -129,6 +130,9 @@ func (m *member) updateClaim() {
 // Otherwise they would match somebody else's endpoint at any later time.
 func (m *member) expireCreation(e EndpointSnapshot) {
 	c := &m.Owned
+	if e.onlyRegistered() && e.Connection.NodeGroup.ID == c.Group {
+		c.Registration = cmp.Or(c.Registration, e.Connection.ID) // a lost step may have made it
+	}
 	if c.Other != nil && !e.mayBe(*c.Other) {
 		c.Other = nil
 	}

@@ -88,6 +88,9 @@ func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 		case e.mayBe(o.Spec):
 			o.Interface, o.Missing = lastSegment(e.NetworkInterfaceID), time.Time{}
 		default:
+			if e.onlyRegistered() && e.Connection.NodeGroup == o.Spec.NodeGroup {
+				o.Registration = cmp.Or(o.Registration, e.Connection.ID) // a call whose result is lost may have made it
+			}
 			o.Missing = cmp.Or(o.Missing, r.azureRead)
 			o.Cleanup = r.azureRead.Sub(o.Missing) >= r.client.confirmAfter()
 		}

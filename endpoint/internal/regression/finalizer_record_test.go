@@ -278,3 +278,28 @@ func TestFinalizerRemembersAnEndpointThatItCouldNotDelete(t *testing.T) {
 		})
 	}
 }
+
+// The response to a creation is lost, and so is the result of the call that registers the endpoint.
+// Somebody deletes the private endpoint. A stored result then shows the registration, and the spec
+// moves to another cluster. The finalizer must delete that registration or report it.
+func TestFinalizerDeletesARegistrationThatAStoredResultShowed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		moved, _ := w.another(simulator.Cluster{})
+		w.activeService(w.Spec)
+		state := w.stateAfterOneCall(w.clientWithLostCreations(), w.Spec, "")
+		time.Sleep(time.Minute)
+		w.stateAfterOneCall(w.process(), w.Spec, state)
+		if w.registrations() != 1 {
+			t.Fatal("the lost call has not registered the endpoint")
+		}
+		time.Sleep(10 * time.Minute)
+		w.deleteInAzure(w.Spec.EndpointID)
+		state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state)
+
+		result, err := w.finalized(moved, w.reconciled(moved, state))
+		check(t, err)
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}

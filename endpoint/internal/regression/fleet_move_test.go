@@ -172,3 +172,43 @@ func TestMoveWithoutReplacementsAfterOneIncompleteListDeletesTheOldRegistration(
 		})
 	}
 }
+
+// A fleet in memory re-creates and registers the endpoint of a member that was ready. While TiDB Cloud's
+// reads do not show the new registration yet, somebody deletes the private endpoint, and the member moves
+// to another cluster. The fleet must delete that registration or report it.
+func TestMoveDeletesARegistrationThatLaggingReadsHid(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+		moved, _ := w.another(simulator.Cluster{})
+		fleet := fleetOf(t, w.Spec)
+		finish(t, w.Client, fleet)
+		if m := fleet.Members()[0]; !m.Ready {
+			t.Fatal("the member is not ready:", m.Err)
+		}
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		time.Sleep(time.Hour)
+		fleet.LookNow()
+		until := func(done func(endpoint.EndpointSnapshot) bool) {
+			t.Helper()
+			for next := stepOnce(t, w.Client, fleet); !done(fleet.Members()[0].Endpoint); next = stepOnce(t, w.Client, fleet) {
+				if next.IsZero() {
+					t.Fatal("the fleet has stopped too early")
+				}
+				time.Sleep(time.Until(next))
+			}
+		}
+		until(func(e endpoint.EndpointSnapshot) bool { return w.registrations() == 1 && e.Connection.ID == "" })
+		w.deleteInAzure(w.Spec.EndpointID)
+		until(func(e endpoint.EndpointSnapshot) bool { return e.ProvisioningState == "" })
+
+		check(t, fleet.Set(moved))
+		finish(t, w.Client, fleet)
+		check(t, fleet.Members()[0].Err)
+		fleet.Remove(moved.ID())
+		finish(t, w.Client, fleet)
+		if time.Sleep(time.Hour); fleet.Len() == 0 && w.remains() != "" {
+			t.Errorf("the removal succeeds and leaves %s", w.remains())
+		}
+	})
+}
