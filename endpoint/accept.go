@@ -33,9 +33,6 @@ func (e *Endpoint) Accept(ctx context.Context, _ *AcceptOptions) (err error) {
 	return nil
 }
 
-// acceptedFor is how long a read of Azure remains valid before a registration request, and during it.
-const acceptedFor = time.Minute
-
 // register registers the endpoint with TiDB Cloud.
 func (e *Endpoint) register(ctx context.Context) error {
 	client, group, sent := e.service.client, e.service.group, time.Now()
@@ -50,7 +47,7 @@ func (e *Endpoint) register(ctx context.Context) error {
 	}
 	if err == nil {
 		e.setConnection(newConnection(wire))
-		if time.Since(sent) <= acceptedFor { // a delayed request may have registered a successor
+		if time.Since(sent) <= delayedFor { // a delayed request may have registered a successor
 			e.identify(false)
 		}
 		client.reinstate(e.Snapshot().NetworkInterfaceID, sent)

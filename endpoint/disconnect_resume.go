@@ -28,6 +28,9 @@ const resumeWithin = time.Hour
 
 // keep stores the progress of a run whose context has ended.
 func (u *unfinishedRemovals) keep(r *run) {
+	if r.operation != nil {
+		r.dropOperation()
+	}
 	now := time.Now()
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -59,6 +62,6 @@ func (r *run) continueRemoval(ctx context.Context) {
 	// Earlier reads cannot show what happened between the calls, so a call that has the time confirms again.
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*r.client.confirmAfter() {
 		m.adjustClock(earlier.stopped, earlier.due, time.Now())
-		r.Doubt, r.Refused, r.changes = m.Doubt, m.Refused, m.changes
+		r.Doubt, r.Refused, r.changes, r.ReadOnly = m.Doubt, m.Refused, m.changes, m.ReadOnly
 	}
 }

@@ -154,7 +154,7 @@ func (r *run) accept(ctx context.Context) error {
 	}
 	r.pair(pair(r.endpoint.Snapshot()))
 	r.tell(StepAccept, r.endpoint.id.String(), r.endpoint.Snapshot().Connection.Status.String(), "")
-	if r.endpoint.Snapshot().Connection.Status != StatusPending || time.Since(sent) > acceptedFor {
+	if r.endpoint.Snapshot().Connection.Status != StatusPending || time.Since(sent) > delayedFor {
 		return r.refreshAzure(ctx) // another client has accepted it, or may have reused its name
 	}
 	return nil
@@ -242,7 +242,7 @@ func interfaceIn(response *http.Response) string {
 // sendCreate sends a creation or a repair once. A retry without a read would remove what
 // others have added to the endpoint since, so the run reads before it retries.
 func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters privatelink.PrivateEndpointParameters) (*runtime.Poller[privatelink.PrivateEndpoint], error) {
-	ctx = pipeline.Once(ctx)
+	ctx = promptly(ctx)
 	if now.ProvisioningState == "" {
 		if r.successorTags != nil {
 			parameters.Tags = r.successorTags
@@ -348,9 +348,9 @@ func (r *run) beginDelete(ctx context.Context) error {
 		r.pair(pair(now))
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
-	mayBeRecreated := now.suspect() || r.situation().retired()
+	mayBeRecreated := now.suspect() || now.Connection.Status == StatusFailed || r.situation().retired()
 	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
-	ctx = pipeline.Once(ctx)
+	ctx = promptly(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")
 	r.begin(ActionDeleteEndpoint)
 	defer r.client.seen.markDeleting(now.Connection.ID, now.NetworkInterfaceID)()

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // change checks that the decided change is permitted and still right, and then sends it. If a new
@@ -92,6 +94,15 @@ func (r *run) startsReplacement() bool {
 // decidedFor is how long a decision to delete or repair remains valid without another read.
 const decidedFor = 10 * time.Second
 
+// delayedFor is how long a rate limit or a sign-in may delay a change without another read. It is well
+// below the two minutes that must pass before a name is reused.
+const delayedFor = time.Minute
+
+// promptly returns a context for a change in Azure, which is sent once and only while its read is recent.
+func promptly(ctx context.Context) context.Context {
+	return pipeline.SendBy(pipeline.Once(ctx), time.Now().Add(delayedFor))
+}
+
 // late reports whether the change was decided too long ago, for example before a rate limit or in
 // another process. Somebody may have repaired or re-created the endpoint since.
 func (r *run) late() bool {
@@ -100,7 +111,7 @@ func (r *run) late() bool {
 	case r.startsReplacement():
 		return true // even the last read of the confirmation may have been delayed between the two clouds
 	case r.Action == ActionAccept:
-		return age > acceptedFor // registrations routinely wait for the rate limit
+		return age > delayedFor // registrations routinely wait for the rate limit
 	case r.Action == ActionCreateEndpoint && e.ProvisioningState == "":
 		return false // beginCreate reads the endpoint itself
 	case r.Action == ActionUnregister && e.onlyRegistered() && r.situation().orphaned():

@@ -249,8 +249,7 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 	_, err := operation.poll(ctx)
 	switch {
 	case notShown(err), err != nil && !operationFailed(err) && !passing(ActionNone, err):
-		// A process that resumes the run has no operation either, and must decide the same.
-		r.operation, r.Unproven = nil, r.Unproven || r.Begun.remove && !r.resumable
+		r.dropOperation()
 		return r.refreshAzure(ctx)
 	case err != nil:
 		err = wrap(ActionWaitForEndpoint.String(), r.endpoint.id.String(), err)
@@ -263,7 +262,7 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 		switch r.endpoint.Snapshot().ProvisioningState {
 		case privatelink.ProvisioningStateUpdating, privatelink.ProvisioningStateDeleting:
 		default:
-			r.operation = nil // the operation has ended
+			r.dropOperation() // it has ended
 		}
 		return nil
 	case !operation.done():
@@ -271,6 +270,12 @@ func (r *run) lookAtAzure(ctx context.Context) error {
 	}
 	r.operation = nil
 	return operation.result(ctx)
+}
+
+// dropOperation gives up on the result of the operation, so a deletion must be confirmed by reads. That
+// does not apply to a resumable run, which must decide like a process that has no operation.
+func (r *run) dropOperation() {
+	r.operation, r.Unproven = nil, r.Unproven || r.Begun.remove && !r.resumable
 }
 
 func (r *run) pollAcceptance(ctx context.Context) error {

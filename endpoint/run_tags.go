@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -70,7 +69,7 @@ func (r *run) beginUpdateTags(ctx context.Context) error {
 	r.begin(ActionUpdateTags)
 	checked := r.endpoint.Snapshot()
 	options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{IfSubnetID: checked.SubnetID, IfNetworkInterfaceID: checked.NetworkInterfaceID}
-	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(pipeline.Once(ctx), id, r.tagsForExisting(ctx), options)
+	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(promptly(ctx), id, r.tagsForExisting(ctx), options)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		r.Begun.set(ActionUpdateTags, false)

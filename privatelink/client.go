@@ -100,6 +100,7 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	// The time limit of a try must not include waiting, so it comes after the wait.
 	client.options.PerRetryPolicies = slices.Concat([]policy.Policy{
 		pipeline.ThrottlePolicy{Retry: options.Retry, NewError: runtime.NewResponseError},
+		pipeline.SendByPolicy{},
 		pipeline.NewTimeoutPolicy(options.Retry.TryTimeout),
 	}, options.PerRetryPolicies)
 	client.options.Retry.TryTimeout = 0

@@ -25,7 +25,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 		"Connect": func(t *testing.T, c *endpoint.Client, spec endpoint.Spec) { _, _ = c.Connect(t.Context(), spec, nil) },
 	} {
 		bubble(t, name, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
+			w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 3 * time.Minute}})
 			spec := w.failAcceptance()
 			from := time.Now().Add(110 * time.Second)
 			until := from.Add(510 * time.Second)

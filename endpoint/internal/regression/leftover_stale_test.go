@@ -397,3 +397,48 @@ func TestInterruptedDisconnectOfALeftoverSaysWhichSideRemains(t *testing.T) {
 		})
 	}
 }
+
+// An endpoint with a FAILED registration is re-created while Azure's reads lag. Azure accepts its deletion,
+// which then fails, and Disconnect never sees the result of that operation. Stale reads show the gap between
+// the two endpoints. Disconnect must not report success while the endpoint remains.
+func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, disconnect := range map[string]func(testbed) error{
+		"the operation cannot be polled": func(w testbed) error {
+			return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if strings.Contains(strings.ToLower(r.URL.Path), "/operation") {
+					return answer(r, http.StatusServiceUnavailable, `{"error":{"code":"ServiceUnavailable","message":"try later"}}`)
+				}
+				return w.Simulator.Do(r)
+			}).Disconnect(w.t.Context(), w.Spec, nil)
+		},
+		"a short call continues another": func(w testbed) (err error) {
+			client := w.process()
+			for _, limit := range []time.Duration{5 * time.Second, 3 * time.Minute} {
+				ctx, cancel := context.WithTimeout(w.t.Context(), limit)
+				err = client.Disconnect(ctx, w.Spec, nil)
+				cancel()
+				time.Sleep(15 * time.Second)
+			}
+			return err
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			w.failAcceptance()
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 115 * time.Second, Steady: true}))
+			_, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
+			check(t, err)
+			time.Sleep(85 * time.Second)
+			w.startCreating(w.Spec)
+			time.Sleep(25 * time.Second)
+			check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no"))
+			err = disconnect(w)
+			wantNilOr(t, err, endpoint.ErrFailed, endpoint.ErrTemporary, endpoint.ErrInterrupted, endpoint.CodeChangeNotApplied)
+			if time.Sleep(time.Hour); err == nil && w.remains() != "" {
+				t.Errorf("Disconnect succeeds and leaves %s", w.remains())
+			}
+		})
+	}
+}

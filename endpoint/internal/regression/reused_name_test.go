@@ -205,3 +205,39 @@ func TestDisconnectOfALeftoverSparesARejectedNeighborWithAnotherAddress(t *testi
 		}
 	})
 }
+
+// Connect reads a registered endpoint, and then Terraform re-creates it at the same address. The
+// registration is or becomes FAILED. Connect has read both network interfaces, so it must keep the new
+// endpoint and register it.
+func TestReplacementKeepsTheSuccessorOfAnEndpointThatItHasRead(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string]func(testbed){
+		"approved and still pending": func(w testbed) { time.Sleep(150 * time.Second) },
+		"rejected and failed": func(w testbed) {
+			check(w.t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			w.register(spec, w.createInAzure(spec, w.ServiceID).PrivateIPAddress)
+			prepare(w)
+			var connected *endpoint.Endpoint
+			done := make(chan error, 1)
+			go func() {
+				var err error
+				connected, err = w.process().Connect(t.Context(), spec, nil)
+				done <- err
+			}()
+			time.Sleep(35 * time.Second)
+			w.deleteInAzure(spec.EndpointID)
+			theirs := w.createInAzure(spec, w.ServiceID)
+			check(t, <-done)
+			if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted the endpoint that Terraform had just created")
+			}
+		})
+	}
+}
