@@ -56,8 +56,8 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// An Approved connection is a registered one. A list may lack it once.
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionUnregister && g.registrationOnly && !g.removes:
-		// A registration that the caller has not seen may belong to a successor that Azure does not show yet.
-		return now.endpoint.ProvisioningState == "" && now.endpoint.Connection.ID != now.recorded
+		// A registration that the caller has not seen may belong to a successor that Azure does not show correctly.
+		return !now.verdict(Spec{}).targets && now.endpoint.Connection.ID != now.recorded
 	case action == ActionUnregister:
 		// After the run has deleted the private endpoint, or proved it gone, its registration follows
 		// at once.

@@ -74,8 +74,9 @@ type UnregisterOptions struct {
 // deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
-// [ErrMismatch]. A new endpoint in the same subnet counts as the same endpoint, unless its registration
-// is first listed during the call. See [Endpoint.Refresh].
+// [ErrMismatch]. See [Endpoint.Refresh]. However, a new endpoint in the same subnet can count as the same
+// endpoint. Do not call Unregister while somebody may be replacing the endpoint in that subnet, because
+// it can delete the replacement's registration.
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)

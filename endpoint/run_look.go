@@ -39,14 +39,13 @@ func (r *run) refresh(ctx context.Context) error {
 // refreshAzure reads Azure's view. If that takes so long that the name may have been reused, it also
 // reads the registration again, which would otherwise be attributed to the successor.
 func (r *run) refreshAzure(ctx context.Context) error {
-	start := time.Now()
+	start, before := time.Now(), r.endpoint.Snapshot().Connection.ID
 	if err := r.readAzure(ctx); err != nil {
 		return err
 	}
 	if r.azureRead = start; time.Since(start) <= r.client.confirmAfter() || r.ServiceGone {
 		return nil
 	}
-	before := r.endpoint.Snapshot().Connection.ID
 	if err := r.recheckConnection(ctx, true); err != nil || r.endpoint.Snapshot().Connection.ID == before {
 		return err
 	}
