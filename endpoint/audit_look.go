@@ -18,13 +18,14 @@ import (
 type auditing struct {
 	client *Client
 
-	groups        map[NodeGroupID]ServiceSnapshot // the services of those that were listed in full
-	services      map[string]ServiceSnapshot      // by resource ID or alias in lower case
-	providers     map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
-	subscriptions []string                        // those that were listed in full, in lower case
-	projects      map[string]bool                 // visible to the API key; "" if unknown
-	connections   byEndpoint
-	relisted      map[NodeGroupID]connectionList // for the second reads
+	groups         map[NodeGroupID]ServiceSnapshot // the services of those that were listed in full
+	services       map[string]ServiceSnapshot      // by resource ID or alias in lower case
+	providers      map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
+	subscriptions  []string                        // those that were listed in full, in lower case
+	projects       map[string]bool                 // visible to the API key; "" if unknown
+	connections    byEndpoint
+	relisted       map[NodeGroupID]connectionList // for the second reads
+	rereadServices cache                          // the second read of each endpoint service
 
 	found    []audited // what the last look found
 	findings []Finding // what is wrong with each of found
@@ -289,8 +290,9 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 
 // reread looks at one endpoint again, in both clouds.
 func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
-	if first.reusedFor != "" { // that conclusion also depends on the service's resource ID
-		service, err := a.client.findService(ctx, first.service.NodeGroup)
+	if group := first.service.NodeGroup; group != (NodeGroupID{}) && (first.reusedFor != "" || first.inAzure()) {
+		// These conclusions also depend on the service's resource ID.
+		service, err := cached(&a.rereadServices, group, func() (*EndpointService, error) { return a.client.findService(ctx, group) })
 		if err != nil {
 			return first, err
 		}

@@ -72,7 +72,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 // it cannot tell whether a newer private endpoint needs it.
 func (s situation) requireCleanedUp(spec Spec) error {
 	c := s.endpoint.Connection
-	if !c.Status.registered() || c.Status == StatusPending && !s.dangling() || s.verdict(spec).ready {
+	if v := s.verdict(spec); !c.Status.registered() || v.targets && (c.Status == StatusPending || v.ready) {
 		return nil
 	}
 	reason := "another private endpoint now has this ID"

@@ -95,7 +95,7 @@ func (s situation) orphaned() bool { return s.Begun.remove && s.endpoint.Connect
 // unregistered reports whether the run has deleted the registration of the private endpoint that it
 // now reads. Earlier releases did not save which endpoint that was.
 func (s situation) unregistered() bool {
-	return s.Begun.unregister && (s.Remaining == "" || s.Remaining == interfaceKey(s.endpoint))
+	return s.Begun.unregister && (s.Checked == "" || s.Checked == interfaceKey(s.endpoint))
 }
 
 // unidentified reports whether only the recorded registration could show that the endpoint is still

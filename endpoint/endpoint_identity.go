@@ -17,7 +17,7 @@ type identity struct {
 	service      string               // the target of that private endpoint
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
-	// active is the registration that the last complete read showed as ACTIVE. It is "" if the client had
+	// active is the registration that the last complete read showed as ready. It is "" if the client had
 	// just deleted the endpoint, until repeated reads show that it still exists.
 	active string
 }
@@ -27,7 +27,7 @@ func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
 		id.subnet, id.service, id.registration = read.SubnetID, read.ServiceID, ""
 	}
-	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered()
+	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()
 	return id
 }
 
@@ -46,7 +46,7 @@ func (e *Endpoint) identify(adopt bool) {
 		return
 	}
 	e.known = e.known.after(e.snapshot)
-	if e.known.active = ""; e.snapshot.Connection.Status == StatusActive {
+	if e.known.active = ""; judge(Spec{}, ServiceSnapshot{}, e.snapshot, pairing{}).ready {
 		e.known.active = e.snapshot.Connection.ID
 	}
 }
@@ -114,7 +114,11 @@ func (id identity) restrict(g goal) goal {
 		case g.removes && now.ServiceGone && id.service != "" && !strings.EqualFold(id.service, e.ServiceID):
 			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+id.service)
 		case !inUse && id.onlyRegistration():
-			return ActionNone, nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
+			err := nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
+			if own && g.removes {
+				err = withNote(err, "TiDB Cloud still has that registration")
+			}
+			return ActionNone, err
 		}
 		return action, err
 	}
@@ -131,7 +135,7 @@ func sparingLaterRegistrations(g goal, first EndpointSnapshot) goal {
 	g.rules = func(spec Spec, now situation) (Action, error) {
 		action, err := rules(spec, now)
 		e, earlier := now.endpoint, cmp.Or(first.Connection.ID, now.recorded)
-		replaced := e.ProvisioningState != "" && (interfaceKey(e) != interfaceKey(first) || e.alive() && !first.alive())
+		replaced := e.ProvisioningState != "" && first.ProvisioningState != "" && (interfaceKey(e) != interfaceKey(first) || e.alive() && !first.alive())
 		switch {
 		case action != ActionUnregister || e.Connection.ID == now.recorded || now.Begun.unregister:
 		case e.Connection.Status == StatusDiscovered:

@@ -8,10 +8,8 @@ import (
 
 // toward refreshes the endpoint and runs until the goal is reached.
 func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
-	if !e.service.Snapshot().identified() { // it was read before it had a resource ID to compare with
-		if err := e.service.refresh(ctx); err != nil && !errors.Is(err, ErrNotFound) {
-			return nil, err
-		}
+	if err := e.identifyService(ctx); err != nil {
+		return nil, err
 	}
 	known, last, start := e.beginCall(), e.Snapshot(), time.Now()
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
@@ -30,12 +28,24 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	}
 	if err != nil {
 		e.doubtIfDeleted(start)
-	} else if !goal.keeps {
+	}
+	if !goal.keeps {
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		e.known.registered = false
+		e.known.registered = err != nil && (e.known.registered || run.Unproven)
 	}
 	return run, err
+}
+
+// identifyService reads the service again if it had no resource ID to compare the endpoint with.
+func (e *Endpoint) identifyService(ctx context.Context) error {
+	if e.service.Snapshot().identified() {
+		return nil
+	}
+	if err := e.service.refresh(ctx); !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	return nil
 }
 
 // run refreshes the endpoint and returns a run that continues from there.

@@ -208,7 +208,7 @@ func (r *run) describeFailure(state *reconcileState, last reconcileState, err er
 		m.Doubt, state.Err = r.Doubt.settled(), saveError(err)
 	} else {
 		m.Begun = tried{remove: r.Begun.remove, unregister: r.Begun.unregister}
-		m.Orphaned, m.Remaining, m.Unproven = r.Orphaned, r.Remaining, r.Unproven
+		m.Orphaned, m.Checked, m.Unproven = r.Orphaned, r.Checked, r.Unproven
 		if r.Doubt.confirmed(r.client.confirmAfter(), time.Now()) {
 			m.Doubt = r.Doubt.settled()
 		}

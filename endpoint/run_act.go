@@ -27,7 +27,6 @@ func (r *run) act(ctx context.Context, action Action) error {
 		r.retire(before.Connection.ID)
 		// Only a registered endpoint can be ready, so the interface need not be saved.
 		r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
-		r.endpoint.doubtIfDeleted(time.Now())
 	}
 	if err == nil {
 		// The retry may have found nothing, because the read showed an earlier registration.
@@ -303,7 +302,7 @@ func (r *run) beginUnregister(ctx context.Context) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.group
 	r.tell(StepDelete, r.endpoint.id.String(), "unregistering", "")
 	if r.begin(ActionUnregister); !r.Begun.remove {
-		r.Remaining = interfaceKey(r.endpoint.Snapshot())
+		r.Checked = interfaceKey(r.endpoint.Snapshot())
 	}
 	defer r.client.seen.markDeleting(connection.ID)()
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
@@ -349,6 +348,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
 	mayBeRecreated := now.suspect() || now.Connection.Status == StatusFailed || r.situation().retired()
+	r.Checked = interfaceKey(now)
 	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
 	ctx = promptly(ctx)
 	r.tell(StepDelete, r.endpoint.id.String(), stateDeleting, "")

@@ -81,11 +81,15 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	case connection.Status.Acceptable():
 		registration = ""
 	}
-	confirming := r.Started && r.Action == ActionConfirm && r.Refused.IsZero() && !r.Doubt.confirmed(r.client.confirmAfter(), time.Now())
 	// Without a service, a failed read leaves an empty snapshot.
-	unconfirmed := r.Begun.remove && r.Unproven || !r.Begun.remove && (confirming || r.ServiceGone || r.Action == ActionWaitForUnregistration)
+	absent := !r.ServiceGone && (!r.Started || r.Doubt.confirmed(r.client.confirmAfter(), time.Now()))
+	proven := r.Begun.remove && !r.Unproven || !r.Begun.remove && absent
+	successor := r.Paired.outdated(e)
+	if r.Begun.remove {
+		successor = r.Checked != "" && r.Checked != interfaceKey(EndpointSnapshot{}) && r.Checked != interfaceKey(e) && e.NetworkInterfaceID != ""
+	}
 	switch {
-	case gone && unconfirmed:
+	case gone && !proven:
 		return "the last read did not show the private endpoint, but it may remain in Azure, and " + cmp.Or(registration, "no registration was listed"), registration != "" || deleted
 	case gone && registration == "":
 		return "the private endpoint has been deleted in Azure, and no registration was listed", false
@@ -98,8 +102,8 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 			left += ", so " + connection.Host + " points to " + connection.PrivateIPAddress + ", which Azure may assign to another machine"
 		}
 		return left, true
-	case r.Deleted.remove && !r.Begun.remove && r.Paired.outdated(e):
-		return "the private endpoint has been deleted and then re-created in Azure, and " + registration, true
+	case r.Deleted.remove && successor:
+		return "the private endpoint has been deleted and then re-created in Azure, and " + cmp.Or(registration, "no registration was listed"), true
 	case r.Deleted.remove && !r.Begun.remove && registration != "":
 		return "it is unknown whether the private endpoint has been deleted in Azure, and " + registration, true
 	case deleted && (!r.Begun.remove || e.ProvisioningState == privatelink.ProvisioningStateDeleting):

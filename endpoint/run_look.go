@@ -36,24 +36,30 @@ func (r *run) refresh(ctx context.Context) error {
 	return r.refreshAzure(ctx)
 }
 
-// refreshAzure reads Azure's view. If that takes so long that the name may have been reused, it also
-// reads the registration again, which would otherwise be attributed to the successor.
+// refreshAzure reads Azure's view. If that takes so long that the name may have been reused, it reads
+// both clouds again, until a read is fast or shows no change.
 func (r *run) refreshAzure(ctx context.Context) error {
-	start, before := time.Now(), r.endpoint.Snapshot().Connection.ID
-	if err := r.readAzure(ctx); err != nil {
-		return err
+	for previous := (EndpointSnapshot{}); ; {
+		start := time.Now()
+		if err := r.readAzure(ctx); err != nil {
+			return err
+		}
+		read := r.endpoint.Snapshot()
+		if r.azureRead = start; time.Since(start) <= r.client.confirmAfter() || r.ServiceGone || read == previous {
+			return nil
+		}
+		if err := r.recheckConnection(ctx, true); err != nil {
+			return err
+		}
+		previous = read
 	}
-	if r.azureRead = start; time.Since(start) <= r.client.confirmAfter() || r.ServiceGone {
-		return nil
-	}
-	if err := r.recheckConnection(ctx, true); err != nil || r.endpoint.Snapshot().Connection.ID == before {
-		return err
-	}
-	return r.refreshAzure(ctx) // the slow read may be older than this registration
 }
 
 func (r *run) readAzure(ctx context.Context) error {
-	if !r.goal.removes {
+	switch {
+	case r.goal.registrationOnly && !r.goal.removes:
+		return r.endpoint.readAzure(ctx, addressShown)
+	case !r.goal.removes:
 		return r.endpoint.readAzure(ctx, addressNeeded)
 	}
 	address := addressSkipped

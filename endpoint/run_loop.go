@@ -81,7 +81,9 @@ func (r *run) choose() (err error) {
 		if r.Action != ActionWaitForService { // that wait does not read the endpoint
 			r.decided = s.at
 		}
-		s.situation = r.situation()
+		if s.situation = r.situation(); s.retired() {
+			r.endpoint.doubtIfDeleted(s.deletedAt)
+		}
 	}
 	r.memory, r.pause, err = next(r.goal, r.spec, r.client.timing(), r.memory, s)
 	if err == nil && r.Action == ActionNone && !r.blind() && !r.goal.plans {

@@ -73,8 +73,9 @@ type changes struct {
 	Begun tried `json:",omitzero"`
 	// Orphaned is the registration that the private endpoint had when its deletion was sent.
 	Orphaned string `json:",omitempty"`
-	// Remaining is the [interfaceKey] of the private endpoint that was read when its registration was deleted.
-	Remaining string `json:",omitempty"`
+	// Checked is the [interfaceKey] of the private endpoint that was read before its deletion, or before that
+	// of its registration.
+	Checked string `json:",omitempty"`
 	// Unproven means that the reads after the deletion may hide that it failed, so its success must be
 	// confirmed. A stale read can be older than a Pending or re-created endpoint, and only one read
 	// follows the deletion of an endpoint that has no registration. For Unregister, it means that a
@@ -99,7 +100,7 @@ func (c *changes) begin(action Action) {
 	}
 	switch action {
 	case ActionCreateEndpoint:
-		c.Replacing, c.Orphaned, c.Remaining, c.Begun = false, "", "", tried{create: true}
+		c.Replacing, c.Orphaned, c.Checked, c.Begun = false, "", "", tried{create: true}
 	case ActionAccept:
 		c.Replacing, c.Begun = false, tried{create: c.Begun.create, accept: true}
 	case ActionUnregister, ActionDeleteEndpoint:

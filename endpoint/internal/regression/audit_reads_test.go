@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -164,6 +165,41 @@ func TestAuditCountsARaisedConfirmAfterInTheAgeOfAVerdict(t *testing.T) {
 		for _, f := range audit.Findings {
 			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
 				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+			}
+		}
+	})
+}
+
+// An acceptance failed, the private endpoint was deleted, and its name now serves a second cluster. One response
+// gives the first cluster's service the resource ID of the second. The audit must not call the working
+// private endpoint safe to delete because of that single read.
+func TestAuditSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		second, other := w.another(simulator.Cluster{})
+		seen, wrong := w.connect(second), false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err != nil || wrong || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+				return response, err
+			}
+			body, err := io.ReadAll(response.Body)
+			changed := bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(other.ServiceID))
+			wrong = !bytes.Equal(body, changed)
+			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(changed)), int64(len(changed))
+			return response, err
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		if !wrong || !w.works(seen) {
+			t.Fatal("no response was wrong, or the endpoint does not work")
+		}
+		for _, f := range audit.Findings {
+			if slices.Contains(f.SafeToDelete, endpoint.OriginAzure) {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Found)
 			}
 		}
 	})

@@ -212,3 +212,44 @@ func TestMoveDeletesARegistrationThatLaggingReadsHid(t *testing.T) {
 		}
 	})
 }
+
+// Terraform re-creates a member's endpoint. The fleet registers it again, but TiDB Cloud has an outage
+// before it responds. The endpoint is later connected to another cluster, and the member follows it. The
+// fleet must delete or report its second registration, although the new endpoint is Approved at the same address.
+func TestMoveReportsARegistrationWhoseResponseWasLost(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		moved, _ := w.another(simulator.Cluster{})
+		fleet := fleetOf(t, spec)
+		finishSaved(t, w.Client, fleet)
+		first := fleet.Members()[0].Endpoint.Connection.ID
+
+		w.deleteInAzure(spec.EndpointID)
+		w.createInAzure(spec, w.activeService(spec))
+		down := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if down && strings.HasSuffix(r.URL.Host, "tidbapi.com") {
+				return answer(r, http.StatusServiceUnavailable, `{}`)
+			}
+			response, err := w.Simulator.Do(r)
+			if err != nil || r.Method != http.MethodPost || w.stateOf(first) != "" || w.registrations() == 0 {
+				return response, err
+			}
+			down = true
+			check(t, response.Body.Close())
+			return answer(r, http.StatusGatewayTimeout, `{}`)
+		})
+		fleet.LookNow()
+		if finishSaved(t, client, fleet); !down {
+			t.Fatal("the fleet did not register the endpoint again")
+		}
+
+		time.Sleep(time.Hour) // the registration becomes Active
+		w.deleteInAzure(spec.EndpointID)
+		w.connect(moved)
+		w.wantMoveAndRemoveToLeaveNothing(fleet, moved)
+	})
+}

@@ -265,3 +265,93 @@ func TestNoConnectionStringWhileDeleteIsRunning(t *testing.T) {
 		}
 	})
 }
+
+// An Endpoint comes from a service that was found while it was being created. Disconnect deletes only the private
+// endpoint, and its name and IP address are then used for another cluster. After a Refresh, the Endpoint must
+// not give the connection string of the deleted endpoint.
+func TestNoConnectionStringWithAnEarlyServiceForAnotherCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, spec := w.earlyHandle()
+		w.refuseUnregistrations()
+		if w.Client.Disconnect(t.Context(), spec, nil) == nil {
+			t.Fatal("the registration was deleted")
+		}
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		w.connect(w.Spec)
+		check(t, ep.Refresh(t.Context(), nil))
+		_, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady); err == nil {
+			t.Error("the deleted endpoint has a connection string, and its host name leads to another cluster")
+		}
+	})
+}
+
+// The client disconnects an endpoint while a replica still shows it as ready. WaitUntilActive on an older Endpoint
+// reads that replica and starts to confirm it. Another goroutine must not get a connection string from those reads.
+func TestNoConnectionStringWhileADeletedEndpointIsBeingConfirmed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		replica := w.remember(func(client *endpoint.Client) { check(t, w.handle(client).Refresh(t.Context(), nil)) })
+		client := replica.process()
+		ep, start := w.handle(client), time.Now()
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		if replica.until = start.Add(110 * time.Second); !time.Now().Before(replica.until) {
+			t.Fatal("Disconnect took longer than the replica lags:", time.Since(start))
+		}
+		waited := make(chan error, 1)
+		go func() { waited <- ep.WaitUntilActive(t.Context(), nil) }()
+		time.Sleep(10 * time.Second)
+		_, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		if err := <-waited; !errors.Is(err, endpoint.CodeNotReady) {
+			t.Fatal("WaitUntilActive does not report the deletion:", err)
+		}
+		if wantNilOr(t, err, endpoint.CodeNotReady); err == nil {
+			t.Error("the endpoint that the client has deleted has a connection string")
+		}
+	})
+}
+
+// Disconnect deletes only the private endpoint, and an Endpoint is later obtained for the registration. Refresh
+// reads that registration, and Azure throttles its read for minutes. Meanwhile another team connects the name in
+// another subnet with the same IP address. TiDB Cloud then fails the repeated read. The parts of two endpoints
+// must not give a connection string.
+func TestNoConnectionStringAfterAThrottledRefreshFails(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case readsEndpoint(r, w.Spec) && time.Now().Before(until):
+				return tooMany(r, "55")
+			case strings.Contains(r.URL.Host, "tidbapi") && !until.IsZero() && time.Now().After(until):
+				return answer(r, http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		w.refuseUnregistrations()
+		if client.Disconnect(t.Context(), w.Spec, nil) == nil {
+			t.Fatal("the registration was deleted")
+		}
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		ep, theirs, refreshed := w.handle(client), w.Spec, make(chan error, 1)
+		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs"}), 1
+		until = time.Now().Add(6 * time.Minute)
+		go func() { refreshed <- ep.Refresh(t.Context(), nil) }()
+		w.connect(theirs)
+		if err := <-refreshed; !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("Refresh does not report the outage:", err)
+		}
+		_, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady); err == nil {
+			t.Error("the endpoint that the client has deleted has a connection string")
+		}
+	})
+}

@@ -1,7 +1,9 @@
 package regression
 
 import (
+	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -121,6 +123,31 @@ func TestThrottledWaitUntilActiveOfALeftoverAdoptsNoNeighbor(t *testing.T) {
 		err = ep.Unregister(t.Context(), nil)
 		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
 			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}
+
+// An Endpoint is obtained for a registration whose private endpoint is gone, and another team then uses the name.
+// Delete spares that endpoint. Like Disconnect, its error must say that the caller's registration remains.
+func TestDeleteOfALeftoverReportsThatTheRegistrationRemains(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		left := w.connect(w.Spec).Connection.ID
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		ep, theirs := w.handle(w.Client), w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		w.createInAzure(theirs, w.ServiceID)
+		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		if !errors.Is(err, endpoint.ErrMismatch) {
+			t.Fatalf("got %v, want a mismatch", err)
+		}
+		if err := w.Client.Disconnect(t.Context(), w.Spec, nil); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "still has") {
+			t.Fatal("Disconnect does not report the registration:", err)
+		}
+		if w.stateOf(left) != "" && !strings.Contains(err.Error(), "still has") {
+			t.Error("the error does not say that the registration remains:", err)
 		}
 	})
 }

@@ -170,3 +170,33 @@ func TestThrottledUnregisterSparesANeighborThatAConcurrentCallHasRead(t *testing
 		}
 	})
 }
+
+// Accept reads a new private endpoint, and Azure throttles the read of its network interface for minutes. Meanwhile
+// the endpoint is deleted, and over two minutes later another team uses the name in another subnet. Accept must
+// not register that endpoint as the caller's, so a later Unregister must spare it even if one read misses it.
+func TestAcceptAfterAThrottledInterfaceReadAdoptsNoNeighbor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		w.createInAzure(w.Spec, w.ServiceID)
+		ep, throttle := w.throttledHandle(func(r *http.Request) bool { return strings.Contains(r.URL.Path, "/networkInterfaces/") })
+		throttle(200 * time.Second)
+		start, accepted := time.Now(), make(chan error, 1)
+		go func() { accepted <- ep.Accept(t.Context(), nil) }()
+		time.Sleep(time.Second)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Until(start.Add(185 * time.Second)))
+		w.createInAzure(theirs, w.ServiceID)
+		if wantNilOr(t, <-accepted, endpoint.ErrMismatch); w.registrations() > 0 {
+			t.Error("Accept has registered the endpoint of another subnet")
+		}
+		seen := w.connect(theirs)
+		w.missOnce(theirs)
+		err := ep.Unregister(t.Context(), nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}

@@ -279,3 +279,53 @@ func TestUnregisterAfterARefreshSparesAReplacement(t *testing.T) {
 		}
 	})
 }
+
+// A new endpoint is accepted in the console. For ten seconds, both clouds then respond from replicas that are older
+// than the endpoint, and the caller refreshes it. Its connection in Azure is Pending, so Unregister must not
+// succeed while the registration remains.
+func TestUnregisterOfANewEndpointAfterAStaleRefresh(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+		service, err := w.Client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		start := time.Now()
+		ep, err := service.CreateEndpoint(t.Context(), w.Spec, nil)
+		check(t, err)
+		w.register(w.Spec, ep.Snapshot().PrivateIPAddress)
+		if time.Since(start) > time.Minute {
+			t.Fatal("the endpoint is too old for a stale read to miss it")
+		}
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: w.Spec.EndpointID.String(), For: 10 * time.Second,
+			Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound",
+		}))
+		check(t, ep.Refresh(t.Context(), nil))
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.registrations() > 0 {
+			t.Error("Unregister succeeds, and this remains:", w.remains())
+		}
+	})
+}
+
+// An endpoint is accepted in the console and then deleted in Azure, while TiDB Cloud's reads lag by 100 seconds.
+// Unregister runs out of time while it confirms the empty list. The repeated call must confirm it too.
+func TestRepeatedUnregisterStillConfirmsAfterAnAcceptanceInTheConsole(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+		created := w.createInAzure(w.Spec, w.ServiceID)
+		ep := w.handle(w.Client)
+		w.register(w.Spec, created.PrivateIPAddress)
+		w.deleteInAzure(w.Spec.EndpointID)
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if err := ep.Unregister(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) {
+			t.Fatal("Unregister was not interrupted:", err)
+		}
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.registrations() > 0 {
+			t.Error("Unregister succeeds, and this remains:", w.remains())
+		}
+	})
+}

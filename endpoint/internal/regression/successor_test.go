@@ -393,3 +393,30 @@ func TestFailedLeftoverDoesNotProveTheAddressOfARejectedEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint was deleted in Azure an hour ago, and its registration is left. Another team uses the name and
+// the IP address for an endpoint that connects by alias to another service with the same name, and registers
+// it there. The client does not see that registration. Disconnect must keep the other team's endpoint.
+func TestDisconnectOfALeftoverSparesAnApprovedAliasWithTheSameAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		ours := w.Spec
+		ours.PrivateIPAddress = "10.0.0.50"
+		first := w.alias(w.connect(ours).ServiceID)
+		w.deleteInAzure(ours.EndpointID)
+		time.Sleep(time.Hour)
+		theirs, ids := w.another(simulator.Cluster{})
+		theirs.PrivateIPAddress = ours.PrivateIPAddress
+		alias := w.alias(ids.ServiceID)
+		w.createInAzure(theirs, alias)
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}))
+		w.register(theirs, theirs.PrivateIPAddress)
+		time.Sleep(65 * time.Second)
+		err := w.clientSeeing(first.Name, alias.Name).Disconnect(t.Context(), ours, nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect returns %v, and has deleted the approved endpoint of another cluster", err)
+		}
+	})
+}
