@@ -1,7 +1,6 @@
 package temporal
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	for _, k := range slices.Sorted(maps.Keys(byKey)) {
 		p.all = append(p.all, byKey[k])
 	}
+	flat.looks().repeatLost(fleet)
 	for slices.ContainsFunc(p.all, (*sequence).continuesAfterLoss) {
 		p.repeatLostStep()
 	}
@@ -43,17 +43,6 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 	return refused, unknown
 }
 
-// safeToRetry returns all members except those whose removal has found somebody else's endpoint. Operators
-// check a whole fleet after a restart, and that must not delete whatever has the name by then.
-func safeToRetry(fleet *endpoint.Fleet) (ids []EndpointID) {
-	for _, m := range fleet.Members() {
-		if !m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
-			ids = append(ids, m.Spec.EndpointID)
-		}
-	}
-	return ids
-}
-
 // player makes the calls of sequences on a fleet, in batches because each call visits all members.
 type player struct {
 	fleet   *endpoint.Fleet
@@ -75,13 +64,13 @@ func (p *player) repeatLostStep() {
 	for _, s := range taken {
 		s.skipLostStep()
 	}
-	p.reload()
+	reload(p.fleet)
 }
 
 // reload saves and loads the fleet, which assumes only for a loaded removal that a lost step may have begun it.
-func (p *player) reload() {
-	if data, err := p.fleet.MarshalJSON(); err == nil { // otherwise the step fails when it saves the fleet
-		_ = p.fleet.UnmarshalJSON(data) // it accepts what MarshalJSON returns
+func reload(fleet *endpoint.Fleet) {
+	if data, err := fleet.MarshalJSON(); err == nil { // otherwise the step fails when it saves the fleet
+		_ = fleet.UnmarshalJSON(data) // it accepts what MarshalJSON returns
 	}
 }
 
@@ -137,7 +126,7 @@ func (p *player) remove(all []*sequence) {
 	p.fleet.Remove(p.take(all)...)
 	// The earliest of maxLost steps may stand for several, so a step may have run before the next Set.
 	if slices.ContainsFunc(starting(all, callSet), func(s *sequence) bool { return s.lostSteps() >= maxLost }) {
-		p.reload()
+		reload(p.fleet)
 	}
 }
 

@@ -17,6 +17,8 @@ type change struct {
 	// Look are endpoints to look at again at once; LookAll means all.
 	Look    []EndpointID `json:",omitempty"`
 	LookAll bool         `json:",omitempty"`
+	// LookStates has a letter for each endpoint in Look. Only the last change has looks.
+	LookStates string `json:",omitempty"`
 
 	// The last change also stores the sequences of all endpoints. See [changes.store].
 
@@ -57,7 +59,21 @@ func (c changes) join(others changes) changes {
 }
 
 // lost returns the changes of a step whose result is lost.
-func (c changes) lost() changes {
+func (c changes) lost() changes { return c.lostLooks().lostCalls() }
+
+// lostLooks records that a lost step took the looks.
+func (c changes) lostLooks() changes {
+	if len(c) == 0 {
+		return c
+	}
+	c = slices.Clone(c)
+	last := &c[len(c)-1]
+	last.Look, last.LookStates = last.looks().lost(c.sequences()).stored()
+	return c
+}
+
+// lostCalls records that a lost step took the calls of the sequences.
+func (c changes) lostCalls() changes {
 	all, news := c.sequences(), false
 	for _, s := range all {
 		news = news || !strings.HasSuffix(s.calls, callLost)
@@ -76,9 +92,9 @@ func (c changes) supersede(another change) changes {
 	set, removed := another.about()
 	released := idSet(another.Release)
 	superseded := func(id EndpointID) bool { k := key(id); return set[k] || removed[k] || released[k] }
-	if earlier := c.flat(); !another.LookAll { // a check of all endpoints replaces earlier checks only
-		another.Look, another.LookAll = slices.Concat(earlier.Look, another.Look), earlier.LookAll
-	}
+	earlier := c.flat()
+	another.Look, another.LookStates = earlier.looks().then(another).stored()
+	another.LookAll = another.LookAll || earlier.LookAll
 	var all changes
 	for _, one := range c {
 		if gone := idSet(one.Release); len(gone) > 0 { // only Order has such a Remove, as a worker may not know Release
@@ -93,8 +109,6 @@ func (c changes) supersede(another change) changes {
 			all = append(all, left)
 		}
 	}
-	slices.SortFunc(another.Look, func(a, b EndpointID) int { return strings.Compare(key(a), key(b)) })
-	another.Look = slices.CompactFunc(another.Look, EndpointID.Equal)
 	return append(all, another)
 }
 
@@ -158,7 +172,7 @@ func (c changes) flat() (all change) {
 		all.Look, all.LookAll = append(all.Look, one.Look...), all.LookAll || one.LookAll
 		all.Set, all.Found = append(all.Set, one.Set...), append(all.Found, one.Found...)
 		all.Remove, all.Anew = append(all.Remove, one.Remove...), append(all.Anew, one.Anew...)
-		all.Order = one.Order
+		all.Order, all.LookStates = one.Order, one.LookStates
 	}
 	return all
 }

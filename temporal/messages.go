@@ -178,6 +178,7 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 				return notReleased(id, found)
 			}
 		}
+		state.Changes.flat().looks().repeatLost(fleet)
 	}
 	fleet.Release(ids...) // a Release supersedes the pending changes of its endpoints
 	for _, id := range ids {

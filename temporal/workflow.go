@@ -118,8 +118,12 @@ func newEntity(input Input) *entity {
 	if input.State != nil {
 		e.State = *input.State
 	}
-	if e.Lost && len(e.Changes.flat().Order) == 0 { // earlier releases did not record what the step took
-		e.Changes = e.Changes.lost()
+	// Earlier releases did not record what a lost step took.
+	if e.Lost && e.Changes.flat().LookStates == "" {
+		e.Changes = e.Changes.lostLooks()
+	}
+	if e.Lost && len(e.Changes.flat().Order) == 0 {
+		e.Changes = e.Changes.lostCalls()
 	}
 	return e
 }

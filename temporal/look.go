@@ -1,0 +1,103 @@
+package temporal
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// The states of a look. Histories store these letters.
+const (
+	lookPending = 'P'
+	// lookLostFirst means that a lost step took the look before any Set or Release of its endpoint.
+	lookLostFirst = 'F'
+	// lookLostLater means that a lost step took the look after such a call.
+	lookLostLater = 'L'
+)
+
+// look is a LookNow for one endpoint. It repeats a removal that failed with a mismatch, so a lost step
+// that took it may have deleted something. Further looks add nothing to the first one that was lost.
+type look struct {
+	id    EndpointID
+	state byte
+}
+
+// looks are the looks of a change by the keys of their endpoints.
+type looks map[string]look
+
+func (c change) looks() looks {
+	all := looks{}
+	for i, id := range c.Look {
+		one := look{id, lookPending}
+		if len(c.LookStates) == len(c.Look) {
+			one.state = c.LookStates[i]
+		}
+		all[key(id)] = one
+	}
+	return all
+}
+
+// then returns the looks followed by those of a change, whose check of all endpoints replaces the
+// looks that no step has taken.
+func (l looks) then(later change) looks {
+	all := later.looks()
+	for k, one := range l {
+		if _, repeated := all[k]; one.state != lookPending || !repeated && !later.LookAll {
+			all[k] = one
+		}
+	}
+	return all
+}
+
+// lost returns the looks of a step that took them with the sequences, and whose result is lost.
+func (l looks) lost(sequences map[string]*sequence) looks {
+	all := maps.Clone(l)
+	for k, one := range l {
+		switch s := sequences[k]; {
+		case one.state != lookPending:
+		case s != nil && strings.ContainsAny(s.calls, callSet+callRelease):
+			all[k] = look{one.id, lookLostLater}
+		default:
+			all[k] = look{one.id, lookLostFirst}
+		}
+	}
+	return all
+}
+
+// stored returns the looks as [change].Look and [change].LookStates.
+func (l looks) stored() (ids []EndpointID, states string) {
+	var letters []byte
+	for _, k := range slices.Sorted(maps.Keys(l)) {
+		ids, letters = append(ids, l[k].id), append(letters, l[k].state)
+	}
+	return ids, string(letters)
+}
+
+// repeatLost applies the looks that lost steps took before other calls, and reloads the fleet. Those
+// calls then find a member whose work may have run, instead of one that rests with its old error.
+func (l looks) repeatLost(fleet *endpoint.Fleet) {
+	var ids []EndpointID
+	for _, one := range l {
+		if one.state == lookLostFirst {
+			ids = append(ids, one.id)
+		}
+	}
+	if len(ids) > 0 {
+		fleet.LookNow(ids...)
+		reload(fleet)
+	}
+}
+
+// safeToRetry returns all members except those whose removal has found somebody else's endpoint. Operators
+// check a whole fleet after a restart, and that must not delete whatever has the name by then.
+func safeToRetry(fleet *endpoint.Fleet) (ids []EndpointID) {
+	for _, m := range fleet.Members() {
+		if !m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
+			ids = append(ids, m.Spec.EndpointID)
+		}
+	}
+	return ids
+}
