@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -74,15 +76,13 @@ in the default project first, and then in the other projects that your API key c
 }
 
 // clusters returns the clusters of a project, or of the default one if it is "".
-func (s *session) clusters(ctx context.Context, project string) (all []tidbcloud.Cluster, err error) {
-	for pager := s.tidb.NewListClustersPager(&tidbcloud.ListClustersOptions{ProjectID: project, PageSize: pageSize}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return all, err
-		}
-		all = append(all, page.Clusters...)
-	}
-	return all, nil
+func (s *session) clusters(ctx context.Context, project string) ([]tidbcloud.Cluster, error) {
+	type page = tidbcloud.ListClustersResponse
+	options := &tidbcloud.ListClustersOptions{ProjectID: project, PageSize: pageSize}
+	return relist.All(ctx,
+		func() *runtime.Pager[page] { return s.tidb.NewListClustersPager(options) },
+		func(p page) []tidbcloud.Cluster { return p.Clusters },
+		func(c tidbcloud.Cluster) string { return c.ClusterID })
 }
 
 // isClusterID reports whether text is a cluster ID rather than a name. IDs are numeric.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -107,15 +108,10 @@ func (s *session) otherRegistrations(ctx context.Context, selected endpoint.Node
 		if other == selected || selected.ID == "" && group.IsDefaultGroup {
 			continue
 		}
-		for pager := s.tidb.NewListPrivateEndpointConnectionsPager(other.Cluster, other.ID, nil); pager.More(); {
-			page, err := pager.NextPage(ctx)
-			if err != nil {
-				l.failed(err, "node group "+other.ID, "if the endpoint is registered there, pass --node-group "+other.ID)
-				break
-			}
-			for _, c := range page.PrivateEndpointConnections {
-				all = append(all, endpoint.Connection{NodeGroup: other, EndpointID: c.EndpointID})
-			}
+		listed, err := relist.Connections(ctx, s.tidb, other.Cluster, other.ID, "")
+		l.failed(err, "node group "+other.ID, "if the endpoint is registered there, pass --node-group "+other.ID)
+		for _, c := range listed {
+			all = append(all, endpoint.Connection{NodeGroup: other, EndpointID: c.EndpointID})
 		}
 	}
 	return all

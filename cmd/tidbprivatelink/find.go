@@ -108,7 +108,8 @@ func (n names) listedAs(ctx context.Context, s *session, group endpoint.NodeGrou
 	}
 	var found []string
 	for _, c := range all {
-		if strings.EqualFold(lastSegment(c.EndpointID), failure.Pasted(text)) {
+		repeated := func(other string) bool { return strings.EqualFold(other, c.EndpointID) } // an endpoint can have several registrations
+		if strings.EqualFold(lastSegment(c.EndpointID), failure.Pasted(text)) && !slices.ContainsFunc(found, repeated) {
 			found = append(found, c.EndpointID)
 		}
 	}

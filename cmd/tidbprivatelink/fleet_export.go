@@ -13,12 +13,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 func (a *app) export() *cobra.Command {
@@ -73,22 +76,26 @@ endpoint's current IP address, so that a re-created endpoint gets the same addre
 
 // clusterConnections returns what TiDB Cloud lists for all node groups of a cluster.
 func (s *session) clusterConnections(ctx context.Context, cluster string) (all []endpoint.Connection, err error) {
-	for pager := s.tidb.NewListNodeGroupsPager(cluster, nil); pager.More(); {
-		page, err := pager.NextPage(ctx)
+	type page = tidbcloud.ListNodeGroupsResponse
+	groups, err := relist.All(ctx,
+		func() *runtime.Pager[page] {
+			return s.tidb.NewListNodeGroupsPager(cluster, &tidbcloud.ListNodeGroupsOptions{PageSize: pageSize})
+		},
+		func(p page) []tidbcloud.NodeGroup { return p.TidbNodeGroups },
+		func(g tidbcloud.NodeGroup) string { return g.TidbNodeGroupID })
+	if err != nil {
+		return nil, err
+	}
+	for _, group := range groups {
+		service, err := s.client.Service(ctx, endpoint.NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}, nil)
 		if err != nil {
 			return nil, err
 		}
-		for _, group := range page.TidbNodeGroups {
-			service, err := s.client.Service(ctx, endpoint.NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}, nil)
-			if err != nil {
-				return nil, err
-			}
-			listed, err := connections(ctx, service)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, listed...)
+		listed, err := connections(ctx, service)
+		if err != nil {
+			return nil, err
 		}
+		all = append(all, listed...)
 	}
 	return all, nil
 }

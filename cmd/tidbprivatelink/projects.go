@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -18,21 +19,12 @@ func (s *session) projectIDs(ctx context.Context) []string {
 	if s.projects != nil {
 		return s.projects
 	}
-	for pager := s.tidb.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: pageSize}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			if ctx.Err() == nil && !errors.Is(err, endpoint.ErrAuthentication) { // the next request reports these
-				s.warn("the result may cover only the default project, because the projects could not be listed: " + s.words.failure(err).Error)
-			}
-			s.projects = append(s.projects, "")
-			break
-		}
-		for _, project := range page.Projects {
-			s.projects = append(s.projects, project.ID)
-		}
+	ids, err := relist.ProjectIDs(ctx, s.tidb)
+	if err != nil && ctx.Err() == nil && !errors.Is(err, endpoint.ErrAuthentication) { // the next request reports these
+		s.warn("the result may cover only the default project, because the projects could not be listed: " + s.words.failure(err).Error)
 	}
-	if s.projects == nil {
-		s.projects = []string{""}
+	if s.projects = ids; err != nil || len(ids) == 0 {
+		s.projects = append(s.projects, "")
 	}
 	return s.projects
 }
@@ -78,23 +70,20 @@ func (s *session) allClusters(ctx context.Context) (_ []tidbcloud.Cluster, err e
 
 // everywhere returns the connections of all clusters on Azure, in all projects.
 func (s *session) everywhere(ctx context.Context) ([]endpoint.Connection, error) {
-	return inAllProjects(ctx, s, s.projectConnections, func(c endpoint.Connection) string { return c.NodeGroup.String() + " " + c.ID + " " + c.EndpointID })
+	return inAllProjects(ctx, s, s.projectConnections, connectionKey)
 }
 
 func (s *session) projectConnections(ctx context.Context, project string) (all []endpoint.Connection, err error) {
 	const every = "-" // as a cluster or node group ID
-	options := &tidbcloud.ListPrivateEndpointConnectionsOptions{ProjectID: project, CloudProvider: tidbcloud.CloudProviderAzure, PageSize: pageSize}
-	for pager := s.tidb.NewListPrivateEndpointConnectionsPager(every, every, options); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range page.PrivateEndpointConnections {
-			all = append(all, endpoint.Connection{
-				NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
-				Status: endpoint.Status(c.EndpointState), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
-			})
-		}
+	listed, err := relist.Connections(ctx, s.tidb, every, every, project)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range listed {
+		all = append(all, endpoint.Connection{
+			NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
+			Status: endpoint.Status(c.EndpointState), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
+		})
 	}
 	return all, nil
 }

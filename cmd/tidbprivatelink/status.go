@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 )
 
 // listView is what TiDB Cloud lists for a node group, as programs get it.
@@ -149,13 +151,14 @@ func (n names) list(ctx context.Context, s *session, brokenOnly bool) (*document
 }
 
 // connections returns what TiDB Cloud lists for a service; beside an error, what came before it.
-func connections(ctx context.Context, service *endpoint.EndpointService) (all []endpoint.Connection, err error) {
-	for pager := service.NewListEndpointsPager(nil); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return all, err
-		}
-		all = append(all, page.Connections...)
-	}
-	return all, nil
+func connections(ctx context.Context, service *endpoint.EndpointService) ([]endpoint.Connection, error) {
+	type page = endpoint.ListEndpointsResponse
+	return relist.All(ctx,
+		func() *runtime.Pager[page] { return service.NewListEndpointsPager(nil) },
+		func(p page) []endpoint.Connection { return p.Connections },
+		connectionKey)
+}
+
+func connectionKey(c endpoint.Connection) string {
+	return c.NodeGroup.String() + " " + c.ID + " " + c.EndpointID
 }

@@ -8,8 +8,10 @@ import (
 	"sync"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -120,15 +122,13 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 
 // privateEndpoints lists a resource group, or the whole subscription if group is "". With an
 // error, it returns the pages that it has read.
-func (s *session) privateEndpoints(ctx context.Context, subscription, group string) (all []privatelink.PrivateEndpoint, err error) {
-	for pager := s.azure.NewListPrivateEndpointsPager(subscription, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return all, err
-		}
-		all = append(all, page.PrivateEndpoints...)
-	}
-	return all, nil
+func (s *session) privateEndpoints(ctx context.Context, subscription, group string) ([]privatelink.PrivateEndpoint, error) {
+	type page = privatelink.ListPrivateEndpointsResponse
+	options := &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group}
+	return relist.All(ctx,
+		func() *runtime.Pager[page] { return s.azure.NewListPrivateEndpointsPager(subscription, options) },
+		func(p page) []privatelink.PrivateEndpoint { return p.PrivateEndpoints },
+		func(e privatelink.PrivateEndpoint) string { return strings.ToLower(e.ID.String()) })
 }
 
 // completed adds what Azure's lists omit: endpoints that a narrow role cannot list, and most IP

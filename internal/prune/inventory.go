@@ -9,8 +9,10 @@ import (
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/relist"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -36,22 +38,25 @@ func (v inventory) add(ctx context.Context, azure *privatelink.Client, id privat
 }
 
 func (v inventory) addAll(ctx context.Context, azure *privatelink.Client, group ResourceGroup) error {
-	pager := azure.NewListPrivateEndpointsPager(group.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group.Name})
-	for pager.More() {
-		var response *http.Response
-		page, err := pager.NextPage(policy.WithCaptureResponse(ctx, &response))
-		if err != nil {
-			return err
-		}
+	newPager := func() *runtime.Pager[privatelink.ListPrivateEndpointsResponse] {
+		return azure.NewListPrivateEndpointsPager(group.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: group.Name})
+	}
+	var response *http.Response // of the latest page
+	instances := func(page privatelink.ListPrivateEndpointsResponse) (all []Instance) {
 		guidOf := map[string]string{}
 		for _, e := range decodeGUIDs(response).Value {
 			guidOf[strings.ToLower(e.ID)] = e.Properties.ResourceGUID
 		}
 		for _, e := range page.PrivateEndpoints {
-			v[key(e.ID)] = Instance{e, guidOf[key(e.ID)]}
+			all = append(all, Instance{e, guidOf[key(e.ID)]})
 		}
+		return all
 	}
-	return nil
+	all, err := relist.All(policy.WithCaptureResponse(ctx, &response), newPager, instances, func(e Instance) string { return key(e.ID) })
+	for _, e := range all {
+		v[key(e.ID)] = e
+	}
+	return err
 }
 
 // inaccessible reports whether Azure hides a resource from the caller, as it does for the
@@ -77,17 +82,14 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 	seen, projects := map[string]bool{}, []string{}
 	list := func(project string) error {
 		projects = append(projects, project)
-		options := &tidbcloud.ListPrivateEndpointConnectionsOptions{ProjectID: project, CloudProvider: tidbcloud.CloudProviderAzure, PageSize: 100}
+		connections, err := relist.Connections(ctx, f.TiDB, "-", "-", project)
+		if err != nil {
+			return err
+		}
 		earlier := maps.Clone(seen)
-		for pager := f.TiDB.NewListPrivateEndpointConnectionsPager("-", "-", options); pager.More(); {
-			page, err := pager.NextPage(ctx)
-			if err != nil {
-				return err
-			}
-			for _, c := range page.PrivateEndpointConnections {
-				if id, err := privatelink.ParsePrivateEndpointID(c.EndpointID); err == nil && !earlier[c.ClusterID] {
-					all, seen[c.ClusterID] = append(all, registration{c, id}), true
-				}
+		for _, c := range connections {
+			if id, err := privatelink.ParsePrivateEndpointID(c.EndpointID); err == nil && !earlier[c.ClusterID] {
+				all, seen[c.ClusterID] = append(all, registration{c, id}), true
 			}
 		}
 		return nil
@@ -113,7 +115,7 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 	if !allProjects {
 		return all, nil, nil
 	}
-	others, err := f.projectIDs(ctx)
+	others, err := relist.ProjectIDs(ctx, f.TiDB)
 	if errors.Is(err, tidbcloud.ErrPermission) {
 		return all, append(denied, err), nil
 	} else if err != nil {
@@ -130,18 +132,4 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 		}
 	}
 	return all, denied, nil
-}
-
-// projectIDs returns the projects that the API key can see.
-func (f Fleet) projectIDs(ctx context.Context) (ids []string, err error) {
-	for pager := f.TiDB.NewListProjectsPager(&tidbcloud.ListProjectsOptions{PageSize: 100}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for _, project := range page.Projects {
-			ids = append(ids, project.ID)
-		}
-	}
-	return ids, nil
 }
