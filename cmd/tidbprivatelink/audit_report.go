@@ -2,51 +2,12 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
-
-// auditedEndpoint is an endpoint with its findings at one node group.
-type auditedEndpoint struct {
-	id       string
-	current  surveyed // read after the audit
-	findings []endpoint.Finding
-}
-
-// disposable reports whether everything with the endpoint's ID can be deleted. The ID of an orphaned
-// registration may now belong to a working endpoint, so Azure must confirm that it has none.
-func (e auditedEndpoint) disposable() bool {
-	inAzure := e.current.endpoint.ProvisioningState != ""
-	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
-		return slices.Contains(f.SafeToDelete, endpoint.OriginAzure) || !inAzure && len(f.SafeToDelete) > 0
-	})
-	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
-}
-
-// auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state as "status"
-// does.
-func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Finding) (all []auditedEndpoint) {
-	var listed []endpoint.Connection
-	index := map[string]int{}
-	for _, f := range findings {
-		key := strings.ToLower(f.EndpointID) + " " + f.NodeGroup.String()
-		if _, seen := index[key]; !seen {
-			index[key] = len(all)
-			c := f.Connection
-			c.EndpointID, c.NodeGroup = f.EndpointID, f.NodeGroup
-			all, listed = append(all, auditedEndpoint{id: f.EndpointID}), append(listed, c)
-		}
-		all[index[key]].findings = append(all[index[key]].findings, f)
-	}
-	for i, e := range s.survey(ctx, listed) {
-		all[i].current = e
-	}
-	return all
-}
 
 // auditDocument returns what to print for an audit. -o name prints only the endpoints that are safe
 // to delete, because its output is often piped to a command that deletes them.

@@ -50,7 +50,12 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 				scope.ClusterIDs = append(scope.ClusterIDs, c.NodeGroup.Cluster)
 			}
 		}
-		all, _ := s.allClusters(ctx) // adds those without registrations; a narrow API key may list none
+		all, err := s.allClusters(ctx) // adds those without registrations
+		if errors.Is(err, endpoint.ErrPermission) {
+			warnings = append(warnings, "clusters without registered endpoints were not audited because the API key is not allowed to list clusters; to audit such a cluster, pass its ID with --cluster")
+		} else if err != nil {
+			return scope, nil, err
+		}
 		for _, c := range all {
 			if strings.HasPrefix(c.RegionID, "azure-") && !slices.Contains(scope.ClusterIDs, c.ClusterID) {
 				scope.ClusterIDs = append(scope.ClusterIDs, c.ClusterID)

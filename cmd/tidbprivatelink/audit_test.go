@@ -215,3 +215,44 @@ func TestAuditDoesNotNameAWorkingEndpointWhoseStateCannotBeRead(t *testing.T) {
 		}
 	})
 }
+
+// Somebody accepts an endpoint after the audit's second read, while the command is still reading the
+// current states. "audit -o name" must not print an endpoint that is now Pending or works.
+func TestAuditDoesNotNameAnEndpointThatWasAcceptedMeanwhile(t *testing.T) {
+	for state, wait := range map[string]time.Duration{"Pending": 5 * time.Second, "Active": 10 * time.Minute} {
+		t.Run(state, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				spec, err := names{}.newSpec(f.s.defaults, wish{}, forgottenName)
+				f.check(err)
+				d := f.auditReport(func() {
+					owner := f.another().s.client
+					_, err := owner.Reconcile(t.Context(), spec, nil)
+					f.check(err)
+					time.Sleep(wait)
+					plan, err := owner.Plan(t.Context(), spec, nil)
+					if f.check(err); stateAt(plan.Service, plan.Endpoint) != state {
+						t.Fatalf("got state %s, want %s", stateAt(plan.Service, plan.Endpoint), state)
+					}
+				})
+				if slices.Contains(d.names, spec.EndpointID.String()) {
+					t.Errorf("the %s endpoint is printed as safe to delete: %q", state, d.rows)
+				}
+			})
+		})
+	}
+}
+
+// An outage must not silently remove the clusters without registrations from an audit of all clusters.
+func TestAuditScopeReportsThatTheClustersCannotBeListed(t *testing.T) {
+	for status, fails := range map[int]bool{http.StatusServiceUnavailable: true, http.StatusForbidden: false} {
+		t.Run(http.StatusText(status), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "clusters", Times: 100, Kind: simulator.FaultKindRefuse, Status: status}))
+				_, warnings, err := f.s.scope(t.Context(), nil, nil)
+				if (err != nil) != fails || !fails && len(warnings) != 1 {
+					t.Errorf("got error %v and warnings %q, want an error: %t", err, warnings, fails)
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+)
+
+// auditedEndpoint is an endpoint with its findings at one node group.
+type auditedEndpoint struct {
+	id       string
+	current  surveyed // read after the audit
+	findings []endpoint.Finding
+}
+
+// disposable reports whether everything with the endpoint's ID can be deleted. The ID of an orphaned
+// registration may now belong to a working endpoint, so Azure must confirm that it has none. A finding
+// no longer counts if somebody has accepted or replaced the endpoint since the audit.
+func (e auditedEndpoint) disposable() bool {
+	inAzure := e.current.endpoint.ProvisioningState != ""
+	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
+		return sameRegistration(f.Connection, e.current.endpoint.Connection) &&
+			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) || !inAzure && len(f.SafeToDelete) > 0)
+	})
+	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
+}
+
+// sameRegistration reports whether two reads show the same registration in the same status, or none.
+func sameRegistration(a, b endpoint.Connection) bool {
+	unaccepted := func(c endpoint.Connection) bool { return c.Status == "" || c.Status == endpoint.StatusDiscovered }
+	return unaccepted(a) && unaccepted(b) || a.ID == b.ID && a.Status == b.Status
+}
+
+// auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state in both clouds
+// as "status" does.
+func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Finding) (all []auditedEndpoint) {
+	var listed []endpoint.Connection
+	var services []endpoint.ServiceSnapshot
+	index, groups := map[string]int{}, map[endpoint.NodeGroupID]nodeGroupListing{}
+	for _, f := range findings {
+		if _, read := groups[f.NodeGroup]; !read && f.NodeGroup != (endpoint.NodeGroupID{}) {
+			groups[f.NodeGroup] = s.listNodeGroup(ctx, f.NodeGroup)
+			services = append(services, groups[f.NodeGroup].service)
+		}
+		key := strings.ToLower(f.EndpointID) + " " + f.NodeGroup.String()
+		if _, seen := index[key]; !seen {
+			index[key] = len(all)
+			all, listed = append(all, auditedEndpoint{id: f.EndpointID}), append(listed, groups[f.NodeGroup].registration(f))
+		}
+		all[index[key]].findings = append(all[index[key]].findings, f)
+	}
+	for i, e := range s.survey(ctx, listed, services...) {
+		e.err = cmp.Or(groups[listed[i].NodeGroup].err, e.err)
+		all[i].current = e
+	}
+	return all
+}
+
+// nodeGroupListing is a node group's endpoint service and its registrations.
+type nodeGroupListing struct {
+	service       endpoint.ServiceSnapshot
+	registrations []endpoint.Connection
+	err           error
+}
+
+func (s *session) listNodeGroup(ctx context.Context, group endpoint.NodeGroupID) nodeGroupListing {
+	service, err := s.client.Service(ctx, group, nil)
+	if err != nil {
+		return nodeGroupListing{service: endpoint.ServiceSnapshot{NodeGroup: group}, err: err}
+	}
+	registrations, err := connections(ctx, service)
+	return nodeGroupListing{service.Snapshot(), registrations, err}
+}
+
+// registration returns the current registration of a finding's endpoint. If the list could not be
+// read, it returns the registration that the audit saw.
+func (l nodeGroupListing) registration(f endpoint.Finding) (current endpoint.Connection) {
+	for _, c := range l.registrations {
+		if strings.EqualFold(c.EndpointID, f.EndpointID) && precedence(c.Status) > precedence(current.Status) {
+			current = c
+		}
+	}
+	if l.err != nil {
+		current = f.Connection
+	}
+	current.EndpointID, current.NodeGroup = f.EndpointID, f.NodeGroup
+	return current
+}
+
+// precedence ranks the registrations of one endpoint as the audit does. The highest one counts.
+func precedence(status endpoint.Status) int {
+	const unknown = "?"
+	order := []endpoint.Status{"", endpoint.StatusDiscovered, endpoint.StatusDeleting, endpoint.StatusFailed, unknown, endpoint.StatusPending, endpoint.StatusActive}
+	if !slices.Contains(order, status) {
+		status = unknown
+	}
+	return slices.Index(order, status)
+}
