@@ -431,3 +431,41 @@ func TestReplacingAnotherFleetsEndpointShowsItsOwner(t *testing.T) {
 		f.wantOwner("b", "shop")
 	})
 }
+
+// connect replaces a fleet's endpoint, and --tag sets only the cluster tag. The new endpoint must keep
+// the fleet's tag, or the command must warn. Otherwise pruning silently leaves the endpoint.
+func TestReplacementWithOneOwnershipTagKeepsTheOther(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "b"))
+		f.check(f.sim.RejectConnection(f.onlyID("b").String(), "by mistake"))
+		var warnings []string
+		f.s.warn = func(text string) { warnings = append(warnings, text) }
+		spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1, tags: map[string]string{ownertag.Cluster: f.s.defaults.cluster}}, "b")
+		f.check(err)
+		_, err = f.s.connectInFleet(t.Context(), spec)
+		f.check(err)
+		time.Sleep(time.Hour)
+
+		d, err := f.another().planFleet(shop("a")).apply(t.Context())
+		if f.check(err); len(warnings)+len(d.warnings) == 0 && len(f.inAzure("b")) > 0 {
+			t.Errorf("no command printed a warning, but pruning left b: %q", d.rows)
+		}
+	})
+}
+
+// The tag that connect copies must come from a current read, and a failed replacement must print it.
+func TestFailedReplacementWithOneOwnershipTagWarnsOfTheOther(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.check(f.sim.RejectConnection(f.connect(names{}, "orders"), "by mistake"))
+		time.Sleep(time.Hour)
+		f.handOverWithLag("orders", "shop")
+		f.failCreation("orders")
+		var warnings string
+		f.s.warn = func(text string) { warnings += text }
+		spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1, tags: map[string]string{ownertag.Cluster: f.s.defaults.cluster}}, "orders")
+		f.check(err)
+		if _, err = f.s.connectInFleet(t.Context(), spec); err == nil || !strings.Contains(warnings, ownertag.Fleet+"=shop") {
+			t.Errorf("got error %v and warnings %q, want a failure and the fleet's tag", err, warnings)
+		}
+	})
+}

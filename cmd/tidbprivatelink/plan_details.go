@@ -10,7 +10,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -34,10 +33,9 @@ func (s *session) target(ctx context.Context, spec endpoint.Spec, p endpoint.Pla
 		SubnetID: cmp.Or(spec.SubnetID, e.SubnetID).String(), PrivateIPAddress: spec.PrivateIPAddress, Tags: map[string]string{},
 	}
 	if slices.Contains(p.Actions, endpoint.ActionCreateEndpoint) {
-		if slices.Contains(p.Actions, endpoint.ActionDeleteEndpoint) && !setsOwner(spec) { // a replacement keeps its owner
-			azure, _ := s.completed(ctx, spec.EndpointID, privatelink.PrivateEndpoint{}, false)
-			maps.Copy(view.Tags, azure.Tags)
-			maps.DeleteFunc(view.Tags, func(name, _ string) bool { return !ownertag.Reserved(name) })
+		if slices.Contains(p.Actions, endpoint.ActionDeleteEndpoint) { // a replacement keeps its owner
+			inherited, _ := s.inheritedTags(ctx, spec)
+			maps.Copy(view.Tags, inherited)
 		}
 		maps.Copy(view.Tags, spec.Tags)
 		return view
