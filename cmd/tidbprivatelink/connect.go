@@ -57,8 +57,11 @@ apply your tags instead, pass --update-tags.`,
 			if d.warnings = outageWarning(service, ep.Snapshot()); d.warnings == nil {
 				d.next = a.opening(ctx, ep)
 			}
-			if s.progress.otherTags != "" {
-				d.warnings = append(d.warnings, s.progress.otherTags+"; to apply the tags, add --update-tags")
+			if warning := s.progress.otherTags; warning != "" {
+				if !spec.UpdateTags {
+					warning += "; to apply the tags, add --update-tags"
+				}
+				d.warnings = append(d.warnings, warning)
 			}
 			return d, nil
 		},

@@ -236,6 +236,19 @@ func TestFleetChangedTags(t *testing.T) {
 	})
 }
 
+func TestFleetDoesNotAdviseUpdateTagsWhenItIsSet(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: time.Minute, Steady: true}))
+		d, err := f.planFleet("updateTags: true\ndefaults: {tags: {team: sales}}\n" + shop("a")).apply(t.Context())
+		f.check(err)
+		if len(d.warnings) != 1 || strings.Contains(d.warnings[0], "--update-tags") {
+			t.Errorf("got warnings %q, want one that does not mention --update-tags", d.warnings)
+		}
+	})
+}
+
 func TestExportedFileChangesNothing(t *testing.T) {
 	testFleet(t, func(f fleetTest) {
 		f.fleet(exitDone, shop("a\n  ip: 10.0.0.50\n  nic: a-nic\n  message: hello\n  tags: {cost: '007', note: 'a: b'}", "b\n  subnet: orders-vnet/default"), "")

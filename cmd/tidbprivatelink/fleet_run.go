@@ -200,7 +200,11 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 		}
 	}
 	if differing := s.progress.fleet.otherTags; len(differing) > 0 {
-		r.warn(differing, "the tags in Azure differ from the tags in the fleet file", "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags")
+		remedy := "to see the differences, pass --dry-run; to apply the file's tags, pass --update-tags"
+		if r.file.UpdateTags {
+			remedy = "Azure may not show the update yet, so run the command again in 2 minutes; if the warning remains, check whether an Azure Policy assignment overrides the tags"
+		}
+		r.warn(differing, "the tags in Azure differ from the tags in the fleet file", remedy)
 	}
 	r.warnOfLostOwners(replaced, errs)
 	r.warnOfUnowned(ctx, errs)

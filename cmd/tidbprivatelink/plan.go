@@ -52,7 +52,7 @@ func (s *session) planConnect(ctx context.Context, spec endpoint.Spec) (*documen
 	}
 	target := s.target(ctx, spec, p)
 	d, err := planDocument(p, target)
-	if !maps.Equal(target.Tags, mergedTags(target.Tags, spec.Tags)) {
+	if !spec.UpdateTags && !maps.Equal(target.Tags, mergedTags(target.Tags, spec.Tags)) {
 		d.next = "To apply the tags to the existing endpoint, add --update-tags.\n"
 	}
 	return d, err
