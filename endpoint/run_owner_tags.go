@@ -11,7 +11,7 @@ import (
 // handed it over to another named fleet, and writing the ownership tags would take it back.
 func (r *run) tagsForExisting(ctx context.Context) map[string]string {
 	tags := maps.Clone(r.spec.Tags)
-	if _, ok := ownertag.FromContext(ctx); ok {
+	if _, ok := ownertag.FromContext(ctx); ok && !ownertag.Overrides(ctx) {
 		maps.DeleteFunc(tags, func(name, _ string) bool { return ownertag.Reserved(name) })
 	}
 	return tags
@@ -30,7 +30,7 @@ func (r *run) keepOwnerTags(ctx context.Context) {
 	r.successorTags = map[string]string{}
 	maps.Copy(r.successorTags, r.tagsForExisting(ctx))
 	for name, value := range e.tags {
-		if ownertag.Reserved(name) {
+		if ownertag.Reserved(name) && ownertag.Value(r.successorTags, name) == "" {
 			r.successorTags[name] = value
 		}
 	}

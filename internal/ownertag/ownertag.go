@@ -51,3 +51,14 @@ func FromContext(ctx context.Context) (fleet string, ok bool) {
 	fleet, ok = ctx.Value(fleetKey{}).(string)
 	return fleet, ok
 }
+
+type overrideKey struct{}
+
+// WithOverrides returns a context in which the reserved tags of a spec are the user's own choice. Package
+// endpoint then writes them like any other tag, even in a context from [NewContext].
+func WithOverrides(ctx context.Context) context.Context {
+	return context.WithValue(ctx, overrideKey{}, true)
+}
+
+// Overrides reports whether ctx came from [WithOverrides].
+func Overrides(ctx context.Context) bool { return ctx.Value(overrideKey{}) != nil }
