@@ -361,8 +361,13 @@ func (r *run) beginDelete(ctx context.Context) error {
 			return err
 		}
 		switch r.endpoint.Snapshot().ProvisioningState {
-		case "", privatelink.ProvisioningStateDeleting:
-			return nil // another client has deleted it
+		case "":
+			// Another client has deleted it, or both responses are wrong. Repeated reads will show which.
+			r.Begun.remove, r.Unproven = !r.Shown, true
+			return nil
+		case privatelink.ProvisioningStateDeleting:
+			r.Unproven = true // another client is deleting it, and may fail
+			return nil
 		}
 		return wrap(opDisconnect, r.endpoint.id.String(), err)
 	case err != nil && r.situation().dangling() && !passing(ActionDeleteEndpoint, err) && !errors.Is(err, ErrAuthentication):

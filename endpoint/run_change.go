@@ -95,7 +95,7 @@ func (r *run) startsReplacement() bool {
 const decidedFor = 10 * time.Second
 
 // delayedFor is how long a rate limit or a sign-in may delay a change without another read. It is well
-// below the two minutes that must pass before a name is reused.
+// below the time that must pass before a name is reused.
 const delayedFor = time.Minute
 
 // promptly returns a context for a change in Azure, which is sent once and only while its read is recent.

@@ -266,3 +266,30 @@ func TestRetriedDeletionRestartsAConcurrentConfirmation(t *testing.T) {
 		wantNilOr(t, <-done, endpoint.CodeChangeNotApplied)
 	})
 }
+
+// Azure wrongly reports a working endpoint as not found for 90 seconds, starting with the request to
+// delete it. Azure has accepted no deletion, so Disconnect must confirm that the endpoint is gone.
+func TestDeletionThatAzureRejectsAsNotFoundIsConfirmed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if until.IsZero() && r.Method == http.MethodDelete {
+				until = time.Now().Add(90 * time.Second)
+			}
+			if r.URL.Path == w.Spec.EndpointID.String() && time.Now().Before(until) {
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceGroupNotFound","message":"not found"}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		start := time.Now()
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		took := time.Since(start)
+		wantNilOr(t, err, endpoint.CodeChangeNotApplied)
+		if time.Sleep(time.Hour); err == nil && w.remains() != "" {
+			t.Errorf("Disconnect succeeds after %v, and this remains: %s", took, w.remains())
+		}
+	})
+}
