@@ -45,7 +45,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	switch {
 	case err != nil, now.repeats(action):
 		return true
-	case g.unseen && (action == ActionDeleteEndpoint || action == ActionNone && now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved):
+	case g.unseen && (action == ActionDeleteEndpoint || action == ActionAccept || action == ActionNone && now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved):
 		return true
 	case action == ActionCreateEndpoint:
 		// TiDB Cloud may have seen an endpoint that Azure's reads do not show yet. An Approved endpoint

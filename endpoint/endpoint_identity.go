@@ -2,7 +2,6 @@ package endpoint
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -14,7 +13,6 @@ const opCheckEndpoint = "check endpoint"
 // and somebody else may reuse the name in that time.
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
-	service      string               // the target of that private endpoint
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
 	// active is the registration that the last complete read showed as ready. It is "" if the client had
@@ -25,7 +23,7 @@ type identity struct {
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
 func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
-		id.subnet, id.service, id.registration = read.SubnetID, read.ServiceID, ""
+		id.subnet, id.registration = read.SubnetID, ""
 	}
 	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()
 	return id
@@ -105,14 +103,15 @@ func (id identity) restrict(g goal) goal {
 		action, err := rules(spec, now)
 		own := e.Connection.ID == id.registration && id.registration != ""
 		// A PENDING registration may outlive its endpoint, so it does not justify a deletion in Azure.
-		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || e.Connection.Status == StatusPending && !g.removes)
-		unused := now.service.identified() && !v.targets || v.defect == defectOutdated
+		accepting := e.Connection.Status == StatusPending || e.Connection.Status == StatusDiscovered && g.keeps
+		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || accepting && !g.removes)
+		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
 		switch {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
-		case g.removes && now.ServiceGone && id.service != "" && !strings.EqualFold(id.service, e.ServiceID):
-			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+id.service)
+		case g.removes && now.ServiceGone && now.service.identified() && !v.targets:
+			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+now.service.ResourceID)
 		case !inUse && id.onlyRegistration():
 			err := nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
 			if own && g.removes {

@@ -151,9 +151,12 @@ func (r *run) accept(ctx context.Context) error {
 		_ = r.service.refreshCluster(ctx)
 		return err
 	}
-	r.pair(pair(r.endpoint.Snapshot()))
+	delayed := time.Since(sent) > delayedFor
+	if !delayed {
+		r.pair(pair(r.endpoint.Snapshot()))
+	}
 	r.tell(StepAccept, r.endpoint.id.String(), r.endpoint.Snapshot().Connection.Status.String(), "")
-	if r.endpoint.Snapshot().Connection.Status != StatusPending || time.Since(sent) > delayedFor {
+	if r.endpoint.Snapshot().Connection.Status != StatusPending || delayed {
 		return r.refreshAzure(ctx) // another client has accepted it, or may have reused its name
 	}
 	return nil

@@ -204,3 +204,52 @@ func TestAuditSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 		}
 	})
 }
+
+// Two endpoint services have the same name. The first has a leftover registration, and the second is accepting
+// an endpoint that connects by alias. Azure's reads lag by 110 seconds, and the second read of another candidate
+// is throttled. When the audit ends, the endpoint works, so it is not safe to delete.
+func TestAuditSparesAnAliasThatAnotherClusterIsAccepting(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 110 * time.Second, Steady: true}})
+		first := w.alias(w.ServiceID.String())
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.failAcceptance()
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{}))
+		created, other := w.createInAzure(second, alias), w.Spec
+		other.EndpointID.Name = "zz-forgotten"
+		w.createInAzure(other, w.ServiceID)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		registration := w.register(second, created.PrivateIPAddress)
+		time.Sleep(100 * time.Second)
+
+		refusals := 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, other) && refusals < 3 {
+				refusals++
+				return tooMany(r, "50")
+			}
+			response, err := w.Simulator.Do(r)
+			if err != nil {
+				return nil, err
+			}
+			body, err := io.ReadAll(response.Body)
+			body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(first.Name))
+			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+			return response, err
+		})
+		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
+		if state := w.stateOf(registration); state != "ACTIVE" {
+			t.Fatal("when the audit ends, the registration is", state)
+		}
+		for _, f := range audit.Findings {
+			if strings.EqualFold(f.EndpointID, second.EndpointID.String()) && slices.Contains(f.SafeToDelete, endpoint.OriginAzure) {
+				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Found)
+			}
+		}
+	})
+}

@@ -151,3 +151,45 @@ func TestDeleteOfALeftoverReportsThatTheRegistrationRemains(t *testing.T) {
 		}
 	})
 }
+
+// An Endpoint is obtained for a leftover registration whose name now belongs to a rejected endpoint of another
+// cluster. Delete spares that endpoint. It must still do so after the Endpoint's own cluster has been deleted.
+func TestDeleteSparesAnEndpointThatItHasSeenAtAnotherCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs, _ := w.another(simulator.Cluster{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		w.createInAzure(theirs, w.activeService(theirs))
+		check(t, w.Simulator.RejectConnection(theirs.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		ep := w.handle(w.Client)
+		//nolint:staticcheck // the deprecated method must stay safe
+		if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			t.Fatal("the first Delete returns", err)
+		}
+		_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
+		check(t, err)
+		time.Sleep(time.Hour)
+		err = ep.Delete(t.Context(), nil) //nolint:staticcheck // the deprecated method must stay safe
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			t.Errorf("Delete returns %v, and has deleted the endpoint of another cluster", err)
+		}
+	})
+}
+
+// An endpoint is created in the portal. When its Endpoint is obtained, TiDB Cloud has discovered it, but Azure's
+// reads do not show it yet. The name has not been reused, so Accept must succeed.
+func TestAcceptOfAnEndpointThatOnlyTiDBCloudShowedAtFirst(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
+		w.startCreating(w.Spec)
+		time.Sleep(time.Minute)
+		if err := w.handle(w.Client).Accept(t.Context(), nil); err != nil {
+			t.Error("Accept rejects the caller's own endpoint:", err)
+		}
+	})
+}

@@ -200,3 +200,30 @@ func TestAcceptAfterAThrottledInterfaceReadAdoptsNoNeighbor(t *testing.T) {
 		}
 	})
 }
+
+// TiDB Cloud throttles Accept for minutes. Meanwhile another team takes the name in another subnet and registers
+// its endpoint. That endpoint becomes Active while Azure's reads still show it as Pending. Unregister on the
+// first team's Endpoint must spare the working connection.
+func TestUnregisterAfterAThrottledAcceptSparesANeighborThatAzureShowsAsPending(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 4 * time.Minute}})
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		ep, accepted := w.deleteDuringAThrottledAccept()
+		registration := w.connectByHand(theirs)
+		wantNilOr(t, <-accepted, endpoint.ErrMismatch)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+		for w.stateOf(registration) == "PENDING" {
+			time.Sleep(time.Second)
+		}
+		seen := endpoint.EndpointSnapshot{ID: theirs.EndpointID, ServiceID: w.ServiceID.String(), Connection: endpoint.Connection{ID: registration}}
+		if now := w.Simulator.Snapshot(); !w.works(seen) || now.Connections[0].PrivateIPAddress != now.PrivateEndpoints[0].PrivateIPAddress {
+			t.Fatal("the other team's endpoint does not work")
+		}
+		err := ep.Unregister(t.Context(), nil)
+		if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+			t.Errorf("Unregister returns %v, and has removed the working connection of another subnet", err)
+		}
+	})
+}
