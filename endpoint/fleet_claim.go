@@ -71,8 +71,7 @@ func (m *member) withFormerRegistrations(err error) error {
 // rejectedRemoval reports whether a removal has found only somebody else's endpoint. Only LookNow
 // retries it. Otherwise it could delete that endpoint's registration or successor long afterward.
 func (m *member) rejectedRemoval() bool {
-	own := m.Owned.Registration != "" && m.Owned.Registration == m.snapshot().Connection.ID
-	return m.Resting && m.Removing && !m.Cleanup && errors.Is(m.err, ErrMismatch) && !own
+	return m.Resting && m.Removing && !m.Cleanup && errors.Is(m.err, ErrMismatch)
 }
 
 // matchesOther reports whether a removal has rejected an endpoint that the claim's other spec describes.

@@ -155,3 +155,47 @@ func TestMoveSparesARegistrationThatTheMemberNeverHad(t *testing.T) {
 		}
 	})
 }
+
+// A member's private endpoint is deleted in Azure, so only its registration is left. A neighbor uses the
+// name for another cluster, and the member's removal ends with ErrMismatch. A day later the neighbor moves
+// to the member's cluster. The fleet's drift checks must leave the neighbor's endpoint alone, as they do
+// if the member has no registration left.
+func TestRejectedRemovalWithALeftoverSparesANeighborThatChangesItsCluster(t *testing.T) {
+	t.Parallel()
+	for name, saved := range map[string]bool{"in memory": false, "saved": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet := fleetOf(t, w.Spec)
+			checkForADay := func() {
+				for range 24 {
+					time.Sleep(time.Hour)
+					_, err := w.Client.StepFleet(t.Context(), fleet, &endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
+					if check(t, err); saved {
+						finishSaved(t, w.Client, fleet)
+					} else {
+						finish(t, w.Client, fleet)
+					}
+				}
+			}
+			finish(t, w.Client, fleet)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			elsewhere, _ := w.another(simulator.Cluster{})
+			w.connect(elsewhere)
+			fleet.Remove(w.Spec.ID())
+			checkForADay()
+			if m, ok := fleet.Member(w.Spec.ID()); !ok || !errors.Is(m.Err, endpoint.ErrMismatch) {
+				t.Fatal("the removal was not rejected:", m.Err)
+			}
+
+			check(t, w.process().Disconnect(t.Context(), elsewhere, nil))
+			time.Sleep(3 * time.Minute)
+			moved := w.Spec
+			moved.MaxReplacements = 1
+			theirs := w.connect(moved)
+			if checkForADay(); !w.works(theirs) {
+				t.Errorf("the fleet has deleted a neighbor's working endpoint, and has %d members left", fleet.Len())
+			}
+		})
+	}
+}
