@@ -350,7 +350,7 @@ func (r *run) beginDelete(ctx context.Context) error {
 		r.pair(pair(now))
 	}
 	pending := now.ConnectionStatus == privatelink.ConnectionStatusPending || now.Connection.Status == StatusPending
-	mayBeRecreated := now.suspect() || now.Connection.Status == StatusFailed || r.situation().retired()
+	mayBeRecreated := now.suspect() || now.Connection.Status == StatusFailed || r.situation().retired() || r.Begun.unregister
 	r.Checked = interfaceKey(now)
 	r.Orphaned, r.Unproven = now.Connection.ID, pending || mayBeRecreated || !now.Connection.Status.registered()
 	ctx = promptly(ctx)

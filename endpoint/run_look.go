@@ -104,7 +104,7 @@ func (r *run) look(ctx context.Context) error {
 		return r.findElsewhere(ctx)
 	}
 	err := r.refreshAzure(ctx)
-	if err == nil && r.goal.keeps && r.spec.MaxReplacements > 0 {
+	if err == nil {
 		err = r.findElsewhere(ctx)
 	}
 	problems := []error{serviceErr, err}
@@ -313,8 +313,11 @@ func (r *run) pollRegistration(ctx context.Context, waiting Status, report func(
 		return err
 	}
 	connection := r.endpoint.Snapshot().Connection
-	if report(connection); connection.Status != waiting {
-		return r.refreshAzure(ctx)
+	if report(connection); connection.Status == waiting {
+		return nil
 	}
-	return nil
+	if err := r.refreshAzure(ctx); err != nil {
+		return err
+	}
+	return r.findElsewhere(ctx)
 }

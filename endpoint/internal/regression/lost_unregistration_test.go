@@ -217,3 +217,42 @@ func TestDisconnectAfterANewRegistrationAndARetriedUnregistration(t *testing.T) 
 		}
 	})
 }
+
+// Disconnect deletes the registration of a rejected endpoint, and its next request is held up. Meanwhile,
+// another process replaces the endpoint. Disconnect deletes the new private endpoint, and one read wrongly
+// reports the service as not found. Disconnect must not succeed while the new registration remains.
+func TestEarlierUnregistrationDoesNotProveThatANewRegistrationIsGone(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		var unregistered, replaced, deleted, missed bool
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case unregistered && !replaced: // this request is held up
+				replaced = true
+				spec := w.Spec
+				spec.MaxReplacements = 1
+				w.connect(spec)
+			case deleted && !missed && strings.HasSuffix(r.URL.Path, "/privateLinkService"):
+				missed = true
+				check(t, w.Simulator.InjectFault(simulator.Fault{
+					Cloud: "tidbcloud", Method: http.MethodGet, Path: "privateLinkService",
+					Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004",
+				}))
+			}
+			response, err := w.Simulator.Do(r)
+			if err == nil && r.Method == http.MethodDelete && response.StatusCode < http.StatusMultipleChoices {
+				unregistered, deleted = true, deleted || r.URL.Host == "management.azure.com"
+			}
+			return response, err
+		})
+		err := client.Disconnect(t.Context(), w.Spec, nil)
+		wantNilOr(t, err, endpoint.CodeChangeNotApplied)
+		if time.Sleep(time.Hour); err == nil && w.remains() != "" {
+			t.Error("Disconnect succeeds, and this remains:", w.remains())
+		}
+	})
+}

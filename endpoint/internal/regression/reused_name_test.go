@@ -241,3 +241,61 @@ func TestReplacementKeepsTheSuccessorOfAnEndpointThatItHasRead(t *testing.T) {
 		})
 	}
 }
+
+// Connect reads an endpoint whose registration is PENDING, and then Terraform re-creates the endpoint at the
+// same address. The registration becomes FAILED. Connect has read both network interfaces, so it must keep
+// the new endpoint and register it.
+func TestReplacementKeepsTheSuccessorOfAnEndpointThatWasNotApproved(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string]func(testbed){
+		"pending":  func(testbed) {},
+		"rejected": func(w testbed) { check(w.t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no")) },
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			w.register(spec, w.createInAzure(spec, w.ServiceID).PrivateIPAddress)
+			prepare(w)
+			var connected *endpoint.Endpoint
+			done := make(chan error, 1)
+			go func() {
+				var err error
+				connected, err = w.process().Connect(t.Context(), spec, nil)
+				done <- err
+			}()
+			time.Sleep(35 * time.Second)
+			w.deleteInAzure(spec.EndpointID)
+			theirs := w.createInAzure(spec, w.ServiceID)
+			check(t, <-done)
+			if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted the endpoint that Terraform had just created")
+			}
+		})
+	}
+}
+
+// Disconnect waits while TiDB Cloud slowly deletes a leftover registration. Meanwhile, another team uses
+// the name for a second cluster whose service has the same name, by alias, and registers it. That connection
+// is rejected. The endpoint is registered with the other service, so it must stay.
+func TestDisconnectSparesADeadAliasThatAppearsWhileItWaitsForTiDBCloud(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{ConnectionDeletion: 30 * time.Minute}})
+		first := w.alias(w.connect(w.Spec).ServiceID)
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		done := make(chan error, 1)
+		go func() { done <- w.clientSeeing(first.Name, alias.Name).Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(10 * time.Minute)
+		w.register(second, w.createInAzure(second, alias).PrivateIPAddress)
+		time.Sleep(10 * time.Minute)
+		check(t, w.Simulator.RejectConnection(second.EndpointID.String(), "no"))
+		err := <-done
+		if wantNilOr(t, err, endpoint.ErrMismatch); len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Errorf("Disconnect returns %v, and has deleted the other cluster's endpoint; this remains: %s", err, w.remains())
+		}
+	})
+}
