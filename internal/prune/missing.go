@@ -24,14 +24,14 @@ func (s services) get(ctx context.Context, client *endpoint.Client, group endpoi
 	return s[group], nil
 }
 
-// sameNodeGroup reports whether two IDs are known to refer to the same node group. Either may leave out
-// the ID of the default node group.
-func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, known services) bool {
+// sameNodeGroup reports whether two IDs refer to the same node group. Either may leave out the ID of
+// the default node group.
+func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, known services) (bool, error) {
 	if a == b || a.Cluster != b.Cluster || a.ID != "" && b.ID != "" {
-		return a == b
+		return a == b, nil
 	}
-	service, _ := known.get(ctx, f.Client, endpoint.NodeGroupID{Cluster: a.Cluster}) // a failure costs only a needless warning
-	return service.NodeGroup.ID == cmp.Or(a.ID, b.ID)
+	service, err := known.get(ctx, f.Client, endpoint.NodeGroupID{Cluster: a.Cluster})
+	return err == nil && service.NodeGroup.ID == cmp.Or(a.ID, b.ID), err
 }
 
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or

@@ -86,8 +86,9 @@ func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatel
 	if !exists {
 		// If the list was stale and the endpoint does exist, it may be somebody else's.
 		spec.UpdateTags = false
-	} else if f.sameNodeGroup(ctx, nodeGroupOf(existing), spec.NodeGroup, known) {
-		// The file may spell the same name or node group differently by now.
+	} else if same, _ := f.sameNodeGroup(ctx, nodeGroupOf(existing), spec.NodeGroup, known); same {
+		// The file may spell the same name or node group differently by now. If that cannot be
+		// checked, the file's spelling is correct too.
 		tags[ownertag.Fleet], tags[ownertag.Cluster] = ownertag.Value(existing.Tags, ownertag.Fleet), ownertag.Value(existing.Tags, ownertag.Cluster)
 	}
 	maps.Copy(tags, spec.Tags)

@@ -72,6 +72,7 @@ type orphan struct {
 	privatelink.PrivateEndpointID
 	NodeGroup endpoint.NodeGroupID
 	// Reused means that another endpoint has the resource ID, or that the fleet is about to create one.
+	// It is false if the entry's node group could not be read, because the run may restore the registration.
 	Reused bool
 }
 
@@ -129,9 +130,13 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		_, exists := found[id]
 		entry, isListed := listed[id]
 		kept := isListed && !scope.DeleteListed
-		// Re-creating a listed endpoint replaces its registration, but only at the entry's node group.
-		if orphaned && (exists || !kept || !f.sameNodeGroup(ctx, r.nodeGroup(), entry, services)) {
-			plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), exists || kept})
+		if orphaned && (exists || !kept) {
+			plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), exists})
+		} else if orphaned {
+			// Re-creating a listed endpoint replaces its registration, but only at the entry's node group.
+			if same, err := f.sameNodeGroup(ctx, r.nodeGroup(), entry, services); !same {
+				plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), err == nil})
+			}
 		}
 		if _, other := current[id]; !orphaned && (!other || tagAllows(found[id].PrivateEndpoint, r)) {
 			current[id] = r
