@@ -23,9 +23,14 @@ func (e auditedEndpoint) disposable() bool {
 	inAzure := e.current.endpoint.ProvisioningState != ""
 	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
 		return sameRegistration(f.Connection, e.current.endpoint.Connection) &&
-			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) || !inAzure && len(f.SafeToDelete) > 0)
+			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) && sameInAzure(f, e.current.endpoint) || !inAzure && len(f.SafeToDelete) > 0)
 	})
 	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
+}
+
+// sameInAzure reports whether Azure still shows the subnet, service and connection status of a finding.
+func sameInAzure(f endpoint.Finding, now endpoint.EndpointSnapshot) bool {
+	return f.SubnetID.Equal(now.SubnetID) && strings.EqualFold(f.ServiceID, now.ServiceID) && f.ConnectionStatus == now.ConnectionStatus
 }
 
 // sameRegistration reports whether two reads show the same registration in the same status, or none.

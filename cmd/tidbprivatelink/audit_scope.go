@@ -66,13 +66,13 @@ func (s *session) scope(ctx context.Context, subscriptions, clusters []string) (
 		}
 	}
 	for _, subscription := range slices.Sorted(maps.Keys(others)) {
-		if len(subscriptions) == 0 && s.readable(ctx, subscription) {
-			scope.SubscriptionIDs = append(scope.SubscriptionIDs, subscription)
-			continue
-		}
 		why := "To include it, add another --subscription flag"
 		if len(subscriptions) == 0 {
-			why = "Your Azure credential cannot list the private endpoints in this subscription"
+			why = s.whyUnreadable(ctx, subscription)
+		}
+		if why == "" {
+			scope.SubscriptionIDs = append(scope.SubscriptionIDs, subscription)
+			continue
 		}
 		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %s. %s.", subscription, counted(others[subscription], "endpoint"), why))
 	}
@@ -90,10 +90,16 @@ func (s *session) pausedClusters(ctx context.Context, ids []string) (warnings []
 	return warnings
 }
 
-// readable reports whether the private endpoints of a subscription can be listed.
-func (s *session) readable(ctx context.Context, subscription string) bool {
+// whyUnreadable explains why the private endpoints of a subscription cannot be listed, or returns "".
+func (s *session) whyUnreadable(ctx context.Context, subscription string) string {
 	_, err := s.azure.NewListPrivateEndpointsPager(subscription, nil).NextPage(ctx)
-	return err == nil
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, endpoint.ErrPermission), errors.Is(err, endpoint.ErrAuthentication), errors.Is(err, endpoint.ErrNotFound):
+		return "Your Azure credential cannot list the private endpoints in this subscription"
+	}
+	return fmt.Sprintf("The request to list its private endpoints failed (error code %s). To include the subscription, run the audit again", errorCode(err))
 }
 
 // mender builds the command lines that fix audit findings.

@@ -256,3 +256,55 @@ func TestAuditScopeReportsThatTheClustersCannotBeListed(t *testing.T) {
 		})
 	}
 }
+
+// The audit finds the endpoint of a deleted cluster. Before the audit's last read, the owner re-creates
+// it for another cluster. The new endpoint must not be printed as safe to delete.
+func TestAuditDoesNotNameARecreatedEndpointOfADeletedCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		ctx, old := t.Context(), f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		id := f.connect(names{cluster: old}, "orders")
+		_, err := f.s.tidb.BeginDeleteCluster(ctx, old, nil)
+		f.check(err)
+		time.Sleep(time.Hour)
+		scope, _, err := f.s.scope(ctx, nil, nil)
+		f.check(err)
+		audit, err := f.s.client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: time.Minute})
+		f.check(err)
+
+		owner := f.another()
+		owner.deleteInAzure(f.onlyID("orders"))
+		owner.connect(names{}, "orders")
+
+		d := auditDocument((&app{}).mender(ctx, f.s), audit, f.s.auditedEndpoints(ctx, audit.Findings))
+		if slices.Contains(d.names, id) {
+			t.Errorf("the working endpoint is printed as safe to delete: %q\n%s", d.rows, d.notes[len(d.notes)-1])
+		}
+	})
+}
+
+func TestAuditExplainsWhyASubscriptionIsSkipped(t *testing.T) {
+	for status, want := range map[int]string{http.StatusForbidden: "credential", http.StatusUnauthorized: "credential", http.StatusServiceUnavailable: "again", http.StatusTooManyRequests: "again"} {
+		t.Run(http.StatusText(status), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				skipped := f.s.defaults.subscription
+				f.otherDefaultSubscription()
+				f.check(f.sim.InjectFault(simulator.Fault{Path: skipped + "/providers/Microsoft.Network/privateEndpoints", Times: -1, Kind: simulator.FaultKindRefuse, Status: status}))
+				_, warnings, err := f.s.scope(t.Context(), nil, nil)
+				if f.check(err); len(warnings) != 1 || !strings.Contains(warnings[0], want) {
+					t.Errorf("got warnings %q, want one with %q", warnings, want)
+				}
+			})
+		})
+	}
+}
+
+func TestAuditReportsThatItCannotCheckForAPausedCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		var printed []string
+		f.s.warn = func(text string) { printed = append(printed, text) }
+		f.check(f.sim.InjectFault(simulator.Fault{Path: "clusters/" + f.s.defaults.cluster, Times: -1, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+		if f.s.pausedClusters(t.Context(), []string{f.s.defaults.cluster}); len(printed) != 1 {
+			t.Errorf("got warnings %q, want one", printed)
+		}
+	})
+}

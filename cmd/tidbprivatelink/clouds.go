@@ -57,7 +57,7 @@ func (a *app) environment() (defaults, error) {
 // tellOverridden says what the environment wins over in a profile that was asked for by name.
 func (a *app) tellOverridden() {
 	profile, err := a.chosen()
-	if err != nil || a.quiet || a.profile == "" && a.getenv(envProfile) == "" {
+	if err != nil || a.profile == "" && a.getenv(envProfile) == "" {
 		return
 	}
 	for _, v := range [][2]string{{"cluster", envCluster}, {"node-group", envNodeGroup}, {"subscription", envSubscription}} {

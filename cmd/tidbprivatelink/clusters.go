@@ -156,7 +156,11 @@ func (s *session) cluster(ctx context.Context, id string) tidbcloud.Cluster {
 // and warnings.
 func (s *session) readCluster(ctx context.Context, id string) tidbcloud.Cluster {
 	if _, read := s.described[id]; !read {
-		s.described[id], _ = s.tidb.GetCluster(ctx, id, nil)
+		cluster, err := s.tidb.GetCluster(ctx, id, nil)
+		if errors.Is(err, endpoint.ErrTemporary) && ctx.Err() == nil {
+			s.warn(fmt.Sprintf("cluster %s could not be read (error code %s), so the output may omit its name or a warning that it is paused; check the cluster in the TiDB Cloud console", id, errorCode(err)))
+		}
+		s.described[id] = cluster
 	}
 	return s.described[id]
 }

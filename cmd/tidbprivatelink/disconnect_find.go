@@ -37,6 +37,7 @@ func (n names) findDeletionTwice(ctx context.Context, s *session, w wish, text s
 // findDeletion resolves the argument of disconnect. A name that matches nothing is not an error,
 // so that the command can be repeated.
 func (n names) findDeletion(ctx context.Context, s *session, w wish, text string) (d deletion, err error) {
+	n.warnOfIgnoredGroup(s, w, text)
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	switch {
@@ -51,7 +52,7 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	// Disconnect reports any other error, and explains what it means for the deletion.
 	if _, err := s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true}); !errors.Is(err, endpoint.ErrNotFound) {
 		d.inAzure = err == nil
-		return d, n.checkDefaultSubscription(ctx, s, w, text, d.spec)
+		return d, n.checkOverriddenDefaults(ctx, s, w, text, d.spec)
 	}
 	found, source := s.namesakes(ctx, d.spec.NodeGroup, id), "the cluster"
 	if errors.Is(found.tidbErr, endpoint.ErrNotFound) || errors.Is(found.tidbErr, endpoint.ErrPermission) {
@@ -59,12 +60,12 @@ func (n names) findDeletion(ctx context.Context, s *session, w wish, text string
 	} else if found.tidbErr != nil {
 		return d, found.tidbErr
 	}
-	if matches := found.matching(d.spec); containsID(matches, id) {
-		err = n.checkDefaultSubscription(ctx, s, w, text, d.spec)
-	} else if nameAlone(text) {
-		err = n.checkDefaultGroup(id, source, matches)
+	if matches := found.matching(d.spec); nameAlone(text) && !containsID(matches, id) {
+		if err := n.checkDefaultGroup(id, source, matches); err != nil {
+			return d, err
+		}
 	}
-	if err != nil {
+	if err := n.checkOverriddenDefaults(ctx, s, w, text, d.spec); err != nil {
 		return d, err
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, nameAlone(text))
@@ -124,24 +125,35 @@ func searchFailed(name string, err error) error {
 	return fmt.Errorf("check that only one endpoint is named %q (to skip this search, pass the endpoint's resource ID): %w", name, err)
 }
 
-// checkDefaultSubscription returns an error if only the profile's subnet selects the subscription of
-// spec, and the argument text may also refer to an endpoint in the default subscription.
-func (n names) checkDefaultSubscription(ctx context.Context, s *session, w wish, text string, spec endpoint.Spec) error {
-	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: s.defaults.subscription, Name: spec.EndpointID.Name}
-	if !nameAlone(text) || n.subscription != "" || w.subnet != "" || other.SubscriptionID == "" || strings.EqualFold(other.SubscriptionID, selected.SubscriptionID) {
-		return nil
+// checkOverriddenDefaults returns an error if the subnet has selected the endpoint of spec, and the
+// argument text may also refer to an endpoint in the default subscription or the profile's resource group.
+func (n names) checkOverriddenDefaults(ctx context.Context, s *session, w wish, text string, spec endpoint.Spec) error {
+	d, id := s.defaults, spec.EndpointID
+	switch {
+	case d.subscription == "" && n.ignoresProfileGroup(d, text, id):
+		return s.checkUnambiguous(ctx, spec, names{subscription: id.SubscriptionID, resourceGroup: d.resourceGroup}, "your profile selects resource group "+d.resourceGroup)
+	case d.subscription != "" && nameAlone(text) && n.subscription == "" && w.subnet == "" && !strings.EqualFold(d.subscription, id.SubscriptionID):
+		return s.checkUnambiguous(ctx, spec, names{subscription: d.subscription, resourceGroup: n.resourceGroup}, "your profile's subnet is not in the default subscription "+d.subscription)
 	}
+	return nil
+}
+
+// checkUnambiguous returns an error if scope has a matching endpoint with the name in spec. why explains
+// that the user may mean that scope.
+func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scope names, why string) error {
+	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: scope.subscription, Name: spec.EndpointID.Name}
 	found := s.namesakes(ctx, spec.NodeGroup, other)
-	matches, _ := names{subscription: other.SubscriptionID, resourceGroup: n.resourceGroup}.partition(found.matching(endpoint.Spec{}))
+	matches, _ := scope.partition(found.matching(spec))
+	inScope := slices.ContainsFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return scope.selects(e.ID.String()) })
 	unsearched := found.azureErr != nil && !absent(found.azureErr)
 	switch {
 	case ctx.Err() != nil:
 		return searchFailed(other.Name, ctx.Err())
 	case len(matches) > 0:
-		return fmt.Errorf("your profile's subnet is not in the default subscription %s, and %w", other.SubscriptionID, ambiguous(other.Name, append(matches, selected.String())))
+		return misused("the name %q refers to %s, but %s, which has %s; pass the resource ID of the endpoint to delete", other.Name, selected, why, strings.Join(matches, " and "))
 	case errors.Is(found.azureErr, endpoint.ErrTemporary):
 		return searchFailed(other.Name, found.azureErr)
-	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && (unsearched || len(found.endpoints) > 0):
+	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && (unsearched || inScope):
 		return searchFailed(other.Name, found.tidbErr)
 	case unsearched: // the credential need not work in a subscription that the command does not use
 		s.warnOfUnsearched(other, selected.String())

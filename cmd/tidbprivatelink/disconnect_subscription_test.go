@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -82,5 +83,72 @@ func TestProfileSubnetDoesNotPruneTheEndpointOfTheDefaultSubscription(t *testing
 		if _, err := (&app{}).newFleetRun(t.Context(), f.s, file, fleetOptions{prune: true, yes: true}); exitOf(err) != exitUsage {
 			t.Errorf("got %v, want a usage error", err)
 		}
+	})
+}
+
+// The profile's subnet is outside the default subscription. The only endpoint with the name is in the
+// default subscription, and it has lost its registration. The manual says that disconnect searches that
+// subscription too, so the command must fail or warn.
+func TestDisconnectReportsAnUnregisteredEndpointInTheDefaultSubscription(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.otherDefaultSubscription()
+		f.connectInDefaultSubscription("", "orders")
+		spec, err := names{resourceGroup: worldGroup}.newSpec(f.s.defaults, wish{subnet: "vnet/default"}, "orders")
+		f.check(err)
+		f.unregister(spec)
+
+		var printed []string
+		f.s.warn = func(text string) { printed = append(printed, text) }
+		warnings, err := f.disconnect(names{}, "orders")
+		if f.refusal(err); err == nil && len(warnings)+len(printed) == 0 && len(f.inAzure("orders")) > 0 {
+			t.Errorf("disconnect succeeded without a warning, but %q remains", f.inAzure("orders"))
+		}
+	})
+}
+
+// Without a default subscription, a name refers to the subnet's resource group, not the profile's.
+func TestIgnoredProfileResourceGroupIsReported(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("mine", "eastus2")
+		theirs, only := f.connect(names{}, "orders"), f.connect(names{}, "billing")
+		mine := f.connect(names{resourceGroup: "mine"}, "orders")
+		f.s.defaults.subscription, f.s.defaults.resourceGroup = "", "mine"
+		var printed []string
+		f.s.warn = func(text string) { printed = append(printed, text) }
+		wantWarnings := func(command string, want int) {
+			t.Helper()
+			if len(printed) != want || want > 0 && !strings.Contains(printed[0], "--resource-group") {
+				t.Errorf("%s: got warnings %q, want %d", command, printed, want)
+			}
+			printed, f.s.warnedOfGroup = nil, false
+		}
+
+		for command, find := range map[string]func(names, context.Context, *session, wish, string) (endpoint.Spec, error){"connect": names.findOrNew, "status": names.find} {
+			for range 2 {
+				spec, err := find(names{}, t.Context(), f.s, wish{}, "orders")
+				if f.check(err); spec.EndpointID.String() != theirs {
+					t.Errorf("%s: got %s, want %s", command, spec.EndpointID, theirs)
+				}
+			}
+			wantWarnings(command, 1)
+		}
+		printed = f.planFleet(shop("orders")).warnings
+		wantWarnings("fleet", 1)
+
+		_, err := f.disconnect(names{}, "orders")
+		if exitOf(err) != exitUsage || !strings.Contains(err.Error(), mine) || len(f.inAzure("orders")) != 2 {
+			t.Errorf("got %v and endpoints %q, want an error about the ambiguous name", err, f.inAzure("orders"))
+		}
+		wantWarnings("ambiguous disconnect", 1)
+		_, err = f.disconnect(names{}, "billing")
+		if f.check(err); len(f.inAzure("billing")) > 0 {
+			t.Errorf("%s was not deleted", only)
+		}
+		wantWarnings("disconnect", 1)
+		_, err = f.disconnect(names{resourceGroup: worldGroup}, "orders")
+		if f.check(err); !slices.Equal(f.inAzure("orders"), []string{mine}) {
+			t.Errorf("got endpoints %q, want %s", f.inAzure("orders"), mine)
+		}
+		wantWarnings("disconnect --resource-group", 0)
 	})
 }

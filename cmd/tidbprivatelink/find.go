@@ -31,6 +31,26 @@ func (n names) locate(d defaults, w wish, text string) (id privatelink.PrivateEn
 	return n.endpointID(d, subnet, text)
 }
 
+// warnOfIgnoredGroup warns, once, if the name in text does not refer to the profile's resource group.
+func (n names) warnOfIgnoredGroup(s *session, w wish, text string) {
+	id, err := n.locate(s.defaults, w, text)
+	if err != nil || s.warnedOfGroup || !n.ignoresProfileGroup(s.defaults, text, id) {
+		return // the caller reports the error
+	}
+	s.warnedOfGroup = true
+	s.warn(fmt.Sprintf("%s; pass --resource-group %s to use your profile's group, or --resource-group %s to confirm the subnet's group",
+		ignoredGroup(s.defaults), quoted(s.defaults.resourceGroup), quoted(id.ResourceGroupName)))
+}
+
+// ignoredGroup explains why the profile's resource group does not apply.
+func ignoredGroup(d defaults) string {
+	why := "the subnet is outside your default subscription"
+	if d.subscription == "" {
+		why = "no default subscription is set"
+	}
+	return fmt.Sprintf("the subnet's resource group is used instead of your profile's resource group %s, because %s", d.resourceGroup, why)
+}
+
 // find returns the spec of an existing endpoint. A default subnet only helps to locate the endpoint
 // and stays out of the spec: the library rejects an endpoint that differs from its spec, and a
 // profile's subnet says nothing about endpoints that were created elsewhere.
@@ -39,6 +59,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 	if err != nil {
 		return spec, err
 	}
+	n.warnOfIgnoredGroup(s, w, text)
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
@@ -54,6 +75,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 // profile sets a subnet, it uses the subnet of the existing endpoint.
 func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (endpoint.Spec, error) {
 	if w.subnet != "" || s.defaults.subnet != "" {
+		n.warnOfIgnoredGroup(s, w, text)
 		return n.newSpec(s.defaults, w, text)
 	}
 	spec, err := n.find(ctx, s, w, text)

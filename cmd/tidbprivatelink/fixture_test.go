@@ -8,6 +8,7 @@ import (
 
 	"github.com/icholy/digest"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -88,4 +89,15 @@ func (f *fixture) awaitDeleting(id string) {
 		time.Sleep(time.Second)
 	}
 	f.t.Fatalf("Azure did not start to delete %s", id)
+}
+
+// unregister deletes the registration of a spec's endpoint, as somebody would in the TiDB Cloud console.
+func (f *fixture) unregister(spec endpoint.Spec) {
+	f.t.Helper()
+	plan, err := f.s.client.Plan(f.t.Context(), spec, nil)
+	f.check(err)
+	c := plan.Endpoint.Connection
+	_, err = f.s.tidb.BeginDeletePrivateEndpointConnection(f.t.Context(), c.NodeGroup.Cluster, c.NodeGroup.ID, c.ID, nil)
+	f.check(err)
+	time.Sleep(time.Hour)
 }

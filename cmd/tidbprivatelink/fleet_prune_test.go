@@ -614,3 +614,24 @@ func TestDeleteAtAllClustersWarnsOfDeniedProjects(t *testing.T) {
 		})
 	}
 }
+
+// A listed endpoint was deleted in Azure, and TiDB Cloud is briefly unavailable while pruning makes its
+// plan. The run re-creates the endpoint at the same node group, so it must not tell the user to delete
+// the registration there.
+func TestPruningDoesNotAdviseDeletingTheRegistrationThatItRestores(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("orders\n  maxReplacements: 1")
+		f.applyFleet(file)
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{Path: "privateLinkService", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Minute}))
+
+		d, err := f.another().planFleet(file).apply(t.Context())
+		f.check(err)
+		for _, warning := range d.warnings {
+			if strings.Contains(warning, "so delete the registration") {
+				t.Errorf("the endpoint is %s, but the warning says: %s", d.data.(fleetView).Endpoints[0].State, warning)
+			}
+		}
+	})
+}

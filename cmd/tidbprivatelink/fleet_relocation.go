@@ -41,6 +41,19 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 	return problems.usageError()
 }
 
+// warnOfIgnoredGroup warns of the entries that are not in the profile's resource group although they set no other.
+func (r *fleetRun) warnOfIgnoredGroup(specs []endpoint.Spec) {
+	var ignoring []string
+	for i, spec := range specs {
+		if r.stated(i).ignoresProfileGroup(r.session.defaults, r.file.Endpoints[i].Endpoint, spec.EndpointID) {
+			ignoring = append(ignoring, spec.EndpointID.Name)
+		}
+	}
+	if len(ignoring) > 0 {
+		r.warn(ignoring, ignoredGroup(r.session.defaults), `to select a group, set "resourceGroup" in the file or pass --resource-group`)
+	}
+}
+
 // stated returns what the file and the flags set for entry i, without the environment and the profile.
 func (r *fleetRun) stated(i int) names {
 	stated, _ := r.file.Endpoints[i].over(r.file.withDefaults(r.options.names, r.options.wish))

@@ -83,6 +83,12 @@ func (n names) placement(d defaults, subnet privatelink.SubnetID) (subscription,
 	return subscription, cmp.Or(n.resourceGroup, d.resourceGroup, subnet.ResourceGroupName)
 }
 
+// ignoresProfileGroup reports whether placement has put id, which text refers to, in the subnet's
+// resource group although the profile sets another.
+func (n names) ignoresProfileGroup(d defaults, text string, id privatelink.PrivateEndpointID) bool {
+	return nameAlone(text) && n.resourceGroup == "" && d.resourceGroup != "" && !strings.EqualFold(id.ResourceGroupName, d.resourceGroup)
+}
+
 // missingFlags lists the flags that must be added to identify a resource group, or returns "".
 func missingFlags(subscription, resourceGroup string) string {
 	var missing []string

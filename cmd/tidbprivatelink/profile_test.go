@@ -74,3 +74,21 @@ func TestProfiles(t *testing.T) {
 		t.Errorf("a broken file: exit code %d\n%s", code, log)
 	}
 }
+
+// The user selects the staging profile, but the environment selects another cluster. The manual says
+// that warnings are always printed, so --quiet must not hide this one.
+func TestQuietKeepsTheWarningAboutAnOverriddenProfile(t *testing.T) {
+	t.Parallel()
+	m, _, log := machineFor(map[string]string{envCluster: "2"}, "")
+	m.profiles = filepath.Join(t.TempDir(), "profiles.yaml")
+	if err := os.WriteFile(m.profiles, []byte("staging:\n  cluster: '1'\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, quiet := range []bool{false, true} {
+		log.Reset()
+		(&app{machine: m, profile: "staging", quiet: quiet}).tellOverridden()
+		if !strings.Contains(log.String(), envCluster+"=2 overrides") {
+			t.Errorf("quiet %t: got %q, want a warning that the variable overrides the profile", quiet, log)
+		}
+	}
+}
