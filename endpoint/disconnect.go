@@ -93,6 +93,8 @@ type DeleteOptions struct {
 // order of [Client.Disconnect], and waits until both are gone. It skips a side that is gone, so it may be called
 // again. A private endpoint that connects to another service, or is in another subnet
 // than when it was obtained or last refreshed, is left alone and gives an error that matches [ErrMismatch].
+// Unlike Disconnect, Delete does not compare the IP address or the network interface, so it also deletes
+// a new endpoint that has the same name, service and subnet.
 //
 // Deprecated: use [Client.Disconnect].
 func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {

@@ -31,7 +31,8 @@ import (
 // endpoint is lost and the endpoint ID changes before a stored result shows an endpoint that its spec
 // describes, that endpoint is not deleted. [Client.Audit] reports it as not registered. If the first creation of an
 // endpoint gets no response or a server error, any endpoint that matches that spec counts as the one
-// that was created, until Reconcile has read the endpoint or confirmed its absence. If no registration was
+// that was created, until Reconcile has read the endpoint, or has missed it in two or more reads that span
+// ConfirmAfter. If those reads were wrong and the ID then changes, the endpoint is not deleted. If no registration was
 // recorded for a former ID, a registration that has this ID and no private endpoint is deleted. Unless
 // the spec has a complete EndpointID, a subnet in another resource group changes the ID too.
 //

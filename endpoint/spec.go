@@ -18,7 +18,8 @@ import (
 type Spec struct {
 	// NodeGroup is the node group to connect to. Required by the methods of [Client];
 	// [EndpointService.CreateEndpoint] uses the service's if it is zero and refuses any
-	// other.
+	// other. It also accepts the service's cluster without a node group ID. Other methods take that for
+	// the default node group, so add the ID before you pass such a spec to them.
 	NodeGroup NodeGroupID
 	// EndpointID is the private endpoint's resource ID. Its Name is required; a subscription
 	// or resource group that is "" is the subnet's, see [Spec.ID].

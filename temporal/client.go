@@ -59,7 +59,7 @@ func WorkflowID(key string) string { return "tidbprivatelink-fleet-" + key }
 // Set adds endpoints to the fleet of a key, or changes the specs of those with the same
 // EndpointID. It returns when the workflow has accepted the specs, not when the endpoints
 // are connected. If anything is wrong with them, the error names all problems, and
-// nothing is changed. One call takes 2 MB, some 4,000 specs, and a fleet 2 MB compressed; what
+// no spec is applied. One call takes 2 MB, some 4,000 specs, and a fleet 2 MB compressed; what
 // is more is refused.
 //
 // If the workflow of the key is closed, for example terminated, Set starts a new run on the
