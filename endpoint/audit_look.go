@@ -26,6 +26,8 @@ type auditing struct {
 	connections    byEndpoint
 	relisted       map[NodeGroupID]connectionList // for the second reads
 	rereadServices cache                          // the second read of each endpoint service
+	// unlisted means that a transient failure may hide the registrations of an unknown service.
+	unlisted bool
 
 	found    []audited // what the last look found
 	findings []Finding // what is wrong with each of found
@@ -44,7 +46,9 @@ func (a *auditing) look(ctx context.Context, subscriptions, clusters []string) {
 	for _, cluster := range clusters {
 		a.problem(a.lookAtCluster(ctx, cluster))
 	}
+	earlier := len(a.problems)
 	a.lookElsewhere(ctx)
+	a.unlisted = errors.Is(errors.Join(a.problems[earlier:]...), ErrTemporary)
 	endpoints := map[string]privatelink.PrivateEndpoint{} // by ID in lower case
 	for _, subscription := range subscriptions {
 		found, err := a.list(ctx, subscription)
@@ -280,6 +284,9 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 			broken := c.Status == StatusFailed || EndpointSnapshot{PrivateIPAddress: endpoint.PrivateIPAddress, Connection: c}.addressesDiffer()
 			return a.inScope(c) || broken && connection.Status == privatelink.ConnectionStatusApproved
 		}))
+		if !known && a.unlisted && here.ID == "" {
+			continue
+		}
 		if !known {
 			service = ServiceSnapshot{NodeGroup: here.NodeGroup, ResourceID: connection.ServiceID}
 		}

@@ -107,6 +107,8 @@ func (id identity) restrict(g goal) goal {
 		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || accepting && !g.removes)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
 		switch {
+		case g.registrationOnly && action == ActionNone && id.registration == "" && id.atOtherService(now):
+			return ActionNone, v.mismatch(opDisconnect, e.ID)
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
@@ -122,6 +124,13 @@ func (id identity) restrict(g goal) goal {
 		return action, err
 	}
 	return g
+}
+
+// atOtherService reports whether the caller's private endpoint may be registered with another node group.
+func (id identity) atOtherService(now situation) bool {
+	e := now.endpoint
+	return now.service.identified() && e.alive() && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister &&
+		!targets(e.ServiceID, e.ConnectionStatus, now.service, true)
 }
 
 // sparingLaterRegistrations returns a goal that deletes only the caller's registration, or the one that

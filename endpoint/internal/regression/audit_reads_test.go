@@ -2,6 +2,7 @@ package regression
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -252,4 +253,38 @@ func TestAuditSparesAnAliasThatAnotherClusterIsAccepting(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TiDB Cloud lists the connections of one audited cluster, and an outage then fails all further lists. Audit must
+// leave out the conclusions that need those lists. It must not call a working endpoint of the second cluster
+// unregistered, or advise deleting a rejected one in Azure alone, which would leave its registration.
+func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
+	t.Parallel()
+	for _, state := range []string{"working", "rejected"} {
+		bubble(t, state, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			if state == "rejected" {
+				check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			}
+			readable, _ := w.another(simulator.Cluster{})
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && !strings.Contains(r.URL.Path, readable.NodeGroup.Cluster) {
+					return answer(r, http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
+				}
+				return w.Simulator.Do(r)
+			})
+			audit, err := client.Audit(t.Context(), endpoint.AuditScope{
+				SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{readable.NodeGroup.Cluster, w.Spec.NodeGroup.Cluster},
+			}, nil)
+			if audit == nil || !errors.Is(err, endpoint.ErrTemporary) {
+				t.Fatal("Audit does not return a partial result with the outage:", err)
+			}
+			for _, f := range audit.Findings {
+				if f.Kind == endpoint.FindingKindNotRegistered || len(f.SafeToDelete) > 0 && f.Connection.ID == "" {
+					t.Errorf("a registered endpoint is reported as %s, safe to delete in %v: %s; %s", f.Kind, f.SafeToDelete, f.Found, f.Remedy)
+				}
+			}
+		})
+	}
 }

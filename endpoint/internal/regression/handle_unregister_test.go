@@ -329,3 +329,26 @@ func TestRepeatedUnregisterStillConfirmsAfterAnAcceptanceInTheConsole(t *testing
 		}
 	})
 }
+
+// An endpoint is connected to a cluster's second node group. The caller names only the cluster, and so gets the
+// endpoint from the service of the default node group. Like Delete and Disconnect, Unregister must report the
+// mismatch. It must not succeed while TiDB Cloud lists the registration and the connection works.
+func TestUnregisterThroughTheServiceOfAnotherNodeGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.NodeGroup.ID = w.addNodeGroup()
+		time.Sleep(time.Hour)
+		seen := w.connect(spec)
+		service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
+		check(t, err)
+		ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
+		check(t, err)
+		err = ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); err == nil && w.works(seen) {
+			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
+		}
+	})
+}
