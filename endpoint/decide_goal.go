@@ -53,8 +53,10 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		e := now.endpoint
 		return e.ProvisioningState == "" && e.Connection != Connection{} || e.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionAccept:
-		// An Approved connection is a registered one. A list may lack it once.
-		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved
+		// An Approved connection is a registered one. A list may lack it once. A reused network interface
+		// name may still show the IP address of the deleted endpoint.
+		e := now.endpoint
+		return e.ConnectionStatus == privatelink.ConnectionStatusApproved || now.retired() && !uniqueInterface(e.NetworkInterfaceID)
 	case action == ActionUnregister && g.registrationOnly && !g.removes:
 		// A registration that the caller has not seen may belong to a successor that Azure does not show correctly.
 		return !now.verdict(Spec{}).targets && now.endpoint.Connection.ID != now.recorded
@@ -63,7 +65,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		// at once.
 		proved := now.Begun.create && now.Paired.Gone && now.defect() == defectOutdated
 		return !now.orphaned() && !proved && (g.keeps || g.removes)
-	case action == ActionDeleteEndpoint && now.unregistered() && dead(now.endpoint.ConnectionStatus):
+	case action == ActionDeleteEndpoint && now.unregistered() && dead(now.endpoint.ConnectionStatus) && !now.Deleted.remove:
 		return false // after the registration is gone, the connection stays dead
 	case action == ActionDeleteEndpoint && now.endpoint.suspect() && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "":
 		return true // only the registration shows the address, and it may be a predecessor's

@@ -105,7 +105,7 @@ func (m *member) updateClaim() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
 	v, first := now.verdict(m.spec), m.Owned.Group == ""
-	if m.created && (first || !v.exists) || v.described() && (first || m.created || now.endpoint.shows(m.spec)) {
+	if m.created && (first || !v.exists) || v.adoptable() && (first || m.created || now.endpoint.shows(m.spec)) {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
 		next := claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
 		if c := now.endpoint.Connection; c.Status.registered() {

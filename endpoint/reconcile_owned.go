@@ -47,7 +47,7 @@ func (r *run) record() ownedEndpoint {
 func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 	now := r.situation()
 	v := now.verdict(r.spec)
-	if !r.created && !v.described() {
+	if !r.created && !v.adoptable() {
 		return owned
 	}
 	list := []ownedEndpoint{r.record()}
@@ -55,11 +55,11 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		mine := &list[0]
 		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
 		// A creation with an unknown outcome does not prove that the earlier endpoint is gone.
-		unproven := !v.described() && !sameShape(other.Spec, mine.Spec)
+		unproven := !v.adoptable() && !sameShape(other.Spec, mine.Spec)
 		switch {
 		case !same || unproven:
 			list = append(list, other)
-		case !v.described() && other.Interface != "":
+		case !v.adoptable() && other.Interface != "":
 			*mine = other // a record without an interface would match any successor
 			mine.Cleanup = false
 		case r.created:

@@ -151,14 +151,12 @@ func (r *run) accept(ctx context.Context) error {
 		_ = r.service.refreshCluster(ctx)
 		return err
 	}
-	delayed := time.Since(sent) > delayedFor
-	if !delayed {
-		r.pair(pair(r.endpoint.Snapshot()))
-	}
-	r.tell(StepAccept, r.endpoint.id.String(), r.endpoint.Snapshot().Connection.Status.String(), "")
-	if r.endpoint.Snapshot().Connection.Status != StatusPending || delayed {
+	e := r.endpoint.Snapshot()
+	r.tell(StepAccept, e.ID.String(), e.Connection.Status.String(), "")
+	if e.Connection.Status != StatusPending || time.Since(sent) > delayedFor {
 		return r.refreshAzure(ctx) // another client has accepted it, or may have reused its name
 	}
+	r.pair(pair(e))
 	return nil
 }
 

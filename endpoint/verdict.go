@@ -113,6 +113,10 @@ func judge(spec Spec, service ServiceSnapshot, e EndpointSnapshot, paired pairin
 // described reports whether the private endpoint exists and the spec describes it.
 func (v verdict) described() bool { return v.targets && len(v.ofSpec) == 0 }
 
+// adoptable reports whether a run that connects takes the endpoint for its own. A ready endpoint counts
+// even if the service's resource ID is not known.
+func (v verdict) adoptable() bool { return v.described() || v.ready && len(v.differences()) == 0 }
+
 func (v verdict) differences() []difference { return append(v.ofService, v.ofSpec...) }
 
 // mismatch returns an error that lists all differences, or nil if there are none.

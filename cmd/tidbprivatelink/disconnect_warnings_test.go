@@ -240,3 +240,33 @@ func TestDisconnectReportsARegistrationAtAnotherNodeGroupWhileTheEndpointDisappe
 		})
 	}
 }
+
+// An unregistered endpoint has a leftover registration at another node group. Disconnect deletes no
+// registration, so it must search for the name and warn, even if its request to delete the
+// discovered connection, which has disappeared with the endpoint, gets a server error.
+func TestDisconnectReportsALeftoverRegistrationAfterAServerError(t *testing.T) {
+	for way, fail := range map[string]func(*fixture){
+		"none": func(*fixture) {},
+		"one 503": func(f *fixture) {
+			f.check(f.sim.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+		},
+		"500 for not found": func(f *fixture) {
+			f.check(f.sim.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: http.StatusInternalServerError}))
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{nodeGroup: f.secondNodeGroup()}, "orders")
+				f.deleteInAzure(f.onlyID("orders"))
+				time.Sleep(time.Hour)
+				created(t.Context(), t, f.s, worldGroup, "orders")
+				time.Sleep(time.Hour)
+				fail(f)
+				warnings, err := f.another().disconnect(names{}, "orders")
+				if f.check(err); len(warnings) == 0 && f.hasRegistration("orders") {
+					t.Error("disconnect succeeded without a warning, but a registration remains")
+				}
+			})
+		})
+	}
+}

@@ -23,7 +23,7 @@ type progress struct {
 	color bool
 	named bool   // there is more than one endpoint
 	fleet *tally // nil for single endpoints
-	// deleted means that the command has deleted something, and unregistered that this includes a
+	// deleted means that the command may have deleted something, and unregistered that it has deleted a
 	// registration. Read them only when no request is in progress.
 	deleted, unregistered bool
 	// sawDeletion means that a deletion was in progress, whoever started it.

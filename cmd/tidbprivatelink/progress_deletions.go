@@ -30,7 +30,7 @@ func (r deletionRecorder) Do(req *policy.Request) (*http.Response, error) {
 	defer p.mu.Unlock()
 	p.deleted = true
 	if cloudOf(raw) == cloudTiDB {
-		p.unregistered = true
+		p.unregistered = p.unregistered || err == nil && resp.StatusCode < http.StatusMultipleChoices
 	} else if p.fleet != nil {
 		_, id, _ := strings.Cut(strings.ToLower(raw.URL.Path), "/subscriptions/") // the URL may have a prefix
 		p.fleet.changed["/subscriptions/"+id] = true

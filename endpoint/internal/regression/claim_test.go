@@ -2,6 +2,7 @@ package regression
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -166,6 +167,68 @@ func TestRemovalAfterAnAddressChangeAndAnUnreadInterface(t *testing.T) {
 		if left := w.remains(); left != "" {
 			member, _ := fleet.Member(spec.ID())
 			t.Errorf("Remove leaves %s: %v", left, member.Err)
+		}
+	})
+}
+
+// clientWithOneUnreadyService returns a client whose first read of an endpoint service shows it as
+// being created, and so without a resource ID.
+func (w testbed) clientWithOneUnreadyService() *endpoint.Client {
+	answered := false
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err != nil || answered || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+			return response, err
+		}
+		answered = true
+		check(w.t, response.Body.Close())
+		return answer(r, http.StatusOK, `{"name":"`+strings.TrimPrefix(r.URL.Path, "/v1beta1/")+`","state":"CREATING","cloudProvider":"azure","regionId":"azure-eastus2"}`)
+	})
+}
+
+// Reconcile adopts a working endpoint while one response shows its service without a resource ID. The
+// spec is then renamed. The finalizer must delete the adopted endpoint, or warn about it.
+func TestFinalizerDeletesAnEndpointAdoptedWithoutTheServiceID(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		client, state := w.clientWithOneUnreadyService(), ""
+		for action := endpoint.ActionConfirm; action != endpoint.ActionNone; {
+			result, err := client.Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
+			check(t, err)
+			action, state = result.Action, result.State
+			time.Sleep(result.After)
+		}
+		renamed := withAnotherName(w.Spec)
+		result, err := w.finalized(renamed, w.reconciled(renamed, state))
+		check(t, err)
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}
+
+// A member becomes ready while one response shows its service without a resource ID. Its endpoint is then
+// deleted in Azure, and the member moves to another cluster. The old registration must be deleted.
+func TestMoveDeletesARegistrationAdoptedWithoutTheServiceID(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		fleet := fleetOf(t, w.Spec)
+		if finish(t, w.clientWithOneUnreadyService(), fleet); !fleet.Members()[0].Ready {
+			t.Fatalf("the member is not ready: %v", fleet.Members()[0].Err)
+		}
+		w.deleteInAzure(w.Spec.EndpointID)
+		moved, _ := w.another(simulator.Cluster{})
+		check(t, fleet.Set(moved))
+		finishSaved(t, w.Client, fleet)
+		check(t, fleet.Members()[0].Err)
+		fleet.Remove(moved.ID())
+		if finishSaved(t, w.Client, fleet); fleet.Len() > 0 {
+			t.Fatalf("the removal failed: %v", fleet.Members()[0].Err)
+		}
+		if left := w.remains(); left != "" {
+			t.Errorf("the removal succeeds, and leaves %s", left)
 		}
 	})
 }

@@ -1,0 +1,126 @@
+package regression
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A client has connected an endpoint, which Terraform later re-creates at the same address. When the client
+// connects again, one list omits the old registration. The client remembers the first network interface, so
+// it must keep the new endpoint and register it.
+func TestIncompleteListDoesNotEraseTheRememberedInterface(t *testing.T) {
+	t.Parallel()
+	for name, omissions := range map[string]int{"complete lists": 0, "one incomplete list": 1} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec, omit := w.Spec, 0
+			spec.MaxReplacements = 1
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if err == nil && omit > 0 && r.Method == http.MethodGet && response.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+					omit--
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+				}
+				return response, err
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			check(t, err)
+			w.deleteInAzure(spec.EndpointID)
+			theirs := w.createInAzure(spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			omit = omissions
+			connected, err := client.Connect(t.Context(), spec, nil)
+			if err != nil { // the next call reads a complete list
+				connected, err = client.Connect(t.Context(), spec, nil)
+			}
+			if check(t, err); connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted the endpoint that Terraform had created")
+			}
+		})
+	}
+}
+
+// A rejected endpoint with a custom network interface name is replaced, and the new endpoint gets another
+// address. For a minute after the deletion, reads of the interface show the old one. Connect must register
+// the address of the new endpoint.
+func TestReplacementDoesNotRegisterItsPredecessorsAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec, other := w.Spec, withAnotherName(w.Spec)
+		spec.CustomNetworkInterfaceName, spec.MaxReplacements = "orders-nic", 1
+		w.createInAzure(other, w.ServiceID)
+		w.connect(spec)
+		w.deleteInAzure(other.EndpointID) // frees a lower address
+		stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
+		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodDelete && r.URL.Host == "management.azure.com" {
+				until = time.Now().Add(time.Minute)
+			}
+			if body, ok := stale.bodies[r.URL.String()]; ok && strings.HasSuffix(r.URL.Path, "/orders-nic") && time.Now().Before(until) {
+				return answer(r, http.StatusOK, body)
+			}
+			return w.Simulator.Do(r)
+		})
+		_, err := client.Connect(t.Context(), spec, nil)
+		check(t, err)
+	})
+}
+
+// Two programs connect one spec, and only the first may replace. Azure carries out its deletion of the
+// rejected endpoint, but a gateway reports a timeout 50 seconds later. Meanwhile, the second program creates
+// the endpoint. The first program's reads of both clouds lag by up to 90 seconds. It must
+// not delete the new endpoint.
+func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		w.connect(spec)
+		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
+		var until time.Time
+		var theirs string
+		done := make(chan error, 1)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if body, ok := stale.bodies[r.URL.String()]; ok && r.Method == http.MethodGet && r.URL.Host == "management.azure.com" && time.Now().Before(until) {
+				return answer(r, http.StatusOK, body)
+			}
+			if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
+				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`) // as at the time of the deletion
+			}
+			response, err := w.Simulator.Do(r)
+			if r.Method != http.MethodDelete || r.URL.Host != "management.azure.com" || !until.IsZero() {
+				return response, err
+			}
+			until = time.Now().Add(90 * time.Second)
+			go func() {
+				_, err := w.process().Connect(t.Context(), w.Spec, nil)
+				done <- err
+			}()
+			time.Sleep(50 * time.Second)
+			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+			check(t, err)
+			theirs = created.NetworkInterfaceID
+			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
+		})
+		_, first := client.Connect(t.Context(), spec, nil)
+		second := <-done
+		if now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); err != nil || now.NetworkInterfaceID != theirs {
+			t.Fatalf("the second program's endpoint is gone after %d deletions, and its Connect returns %v", w.deletions(), second)
+		}
+		check(t, first)
+		check(t, second)
+	})
+}
