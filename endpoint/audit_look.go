@@ -26,7 +26,7 @@ type auditing struct {
 	connections    byEndpoint
 	relisted       map[NodeGroupID]connectionList // for the second reads
 	rereadServices cache                          // the second read of each endpoint service
-	// unlisted means that a transient failure may hide the registrations of an unknown service.
+	// unlisted means that a failed request may hide the registrations of an unknown service.
 	unlisted bool
 
 	found    []audited // what the last look found
@@ -48,7 +48,7 @@ func (a *auditing) look(ctx context.Context, subscriptions, clusters []string) {
 	}
 	earlier := len(a.problems)
 	a.lookElsewhere(ctx)
-	a.unlisted = errors.Is(errors.Join(a.problems[earlier:]...), ErrTemporary)
+	a.unlisted = len(a.problems) > earlier
 	endpoints := map[string]privatelink.PrivateEndpoint{} // by ID in lower case
 	for _, subscription := range subscriptions {
 		found, err := a.list(ctx, subscription)

@@ -67,9 +67,10 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return !now.orphaned() && !proved && (g.keeps || g.removes)
 	case action == ActionDeleteEndpoint && now.unregistered() && dead(now.endpoint.ConnectionStatus) && !now.Deleted.remove:
 		return false // after the registration is gone, the connection stays dead
-	case action == ActionDeleteEndpoint && now.endpoint.suspect() && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "":
+	case action == ActionDeleteEndpoint && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "" &&
+		(now.endpoint.suspect() || now.comparesAddress && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved):
 		return true // only the registration shows the address, and it may be a predecessor's
-	case action == ActionDeleteEndpoint && aliasOf(now.endpoint.ServiceID, now.service) && now.endpoint.alive() && (!now.verdict(Spec{}).ready || now.endpoint.suspect()):
+	case action == ActionDeleteEndpoint && aliasOf(now.endpoint.ServiceID, now.service) && (!now.verdict(Spec{}).ready || now.endpoint.suspect()):
 		return true // a stale list may omit its registration with another service of the same name
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection

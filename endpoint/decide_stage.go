@@ -23,6 +23,8 @@ type situation struct {
 	// deletedAt is when the client tried to delete the registration or its endpoint, if the read may be
 	// older than that. See [retirements].
 	deletedAt time.Time
+	// comparesAddress means that the spec sets an IP address.
+	comparesAddress bool
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }

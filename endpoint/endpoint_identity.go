@@ -129,7 +129,7 @@ func (id identity) restrict(g goal) goal {
 // atOtherService reports whether the caller's private endpoint may be registered with another node group.
 func (id identity) atOtherService(now situation) bool {
 	e := now.endpoint
-	return now.service.identified() && e.alive() && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister &&
+	return now.service.identified() && e.ProvisioningState != "" && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister &&
 		!targets(e.ServiceID, e.ConnectionStatus, now.service, true)
 }
 

@@ -30,7 +30,9 @@ func (r *run) act(ctx context.Context, action Action) error {
 	}
 	if err == nil {
 		// The retry may have found nothing, because the read showed an earlier registration.
-		r.Unproven = r.Unproven || unsure && action == ActionUnregister
+		if unsure && action == ActionUnregister {
+			r.Unproven, r.Begun.unregister = true, r.Begun.unregister && (r.goal.keeps || r.goal.removes)
+		}
 		if r.Refused = (doubt{}); (action == ActionCreateEndpoint || action == ActionAccept) && r.Begun.has(action) {
 			r.Deleted = tried{} // any replacement is complete
 		}

@@ -46,8 +46,8 @@ func deleteOrphan(ctx context.Context, client *endpoint.Client, finding endpoint
 		if err != nil {
 			return err
 		}
-		if ep.Snapshot().Connection.ID != finding.Connection.ID {
-			return errors.New("the registration has changed; run the audit again")
+		if now := ep.Snapshot(); now.Connection.ID != finding.Connection.ID || endpoint.Judge(endpoint.Spec{}, service.Snapshot(), now).Described {
+			return errors.New("the endpoint has changed; run the audit again")
 		}
 		return ep.Unregister(ctx, nil)
 	}

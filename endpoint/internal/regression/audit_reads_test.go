@@ -288,3 +288,38 @@ func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 		})
 	}
 }
+
+// The API key is revoked after an audit has read the first of two clusters. Audit must leave out the conclusions
+// that need the second. It must not call a working endpoint of that cluster unregistered, or advise deleting a
+// rejected one in Azure alone, which would leave its registration.
+func TestAuditLeavesOutAClusterAfterItsKeyIsRevoked(t *testing.T) {
+	t.Parallel()
+	for _, state := range []string{"working", "rejected"} {
+		bubble(t, state, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			if state == "rejected" {
+				check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			}
+			readable, _ := w.another(simulator.Cluster{})
+			key := w.Simulator.Account().APIKey
+			client := w.client(key, func(r *http.Request) (*http.Response, error) {
+				if strings.HasSuffix(r.URL.Path, "/clusters/"+w.Spec.NodeGroup.Cluster) {
+					check(t, w.Simulator.RevokeAPIKey(key.Public))
+				}
+				return w.Simulator.Do(r)
+			})
+			audit, err := client.Audit(t.Context(), endpoint.AuditScope{
+				SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{readable.NodeGroup.Cluster, w.Spec.NodeGroup.Cluster},
+			}, nil)
+			if audit == nil || !errors.Is(err, endpoint.ErrAuthentication) {
+				t.Fatal("Audit does not return a partial result with the rejection:", err)
+			}
+			for _, f := range audit.Findings {
+				if f.Kind == endpoint.FindingKindNotRegistered || len(f.SafeToDelete) > 0 && f.Connection.ID == "" {
+					t.Errorf("a registered endpoint is reported as %s, safe to delete in %v: %s; %s", f.Kind, f.SafeToDelete, f.Found, f.Remedy)
+				}
+			}
+		})
+	}
+}

@@ -3,6 +3,7 @@ package regression
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -349,6 +350,69 @@ func TestUnregisterThroughTheServiceOfAnotherNodeGroup(t *testing.T) {
 		wantNilOr(t, err, endpoint.ErrMismatch)
 		if time.Sleep(time.Hour); err == nil && w.works(seen) {
 			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
+		}
+	})
+}
+
+// failNextUnregistration lets TiDB Cloud respond to one deletion with status 503.
+func (w testbed) failNextUnregistration() {
+	check(w.t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
+}
+
+// The old registration of a re-created endpoint is deleted in the console, and the endpoint is accepted again.
+// TiDB Cloud's reads lag by 110 seconds, so Unregister sends the deletion for the old registration. The first
+// attempt gets a 503, and the retry finds nothing. Unregister must not succeed while the new registration remains.
+func TestUnregisterConfirmsARetryThatFoundNothing(t *testing.T) {
+	t.Parallel()
+	for _, outage := range []bool{false, true} {
+		bubble(t, fmt.Sprint("outage ", outage), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 110 * time.Second, Steady: true}})
+			old := w.connect(w.Spec).Connection.ID
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			created := w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			_, err := w.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), w.Spec.NodeGroup.Cluster, w.Spec.NodeGroup.ID, old, nil)
+			check(t, err)
+			for w.stateOf(old) != "" {
+				time.Sleep(time.Second)
+			}
+			time.Sleep(35 * time.Second)
+			registration := w.register(w.Spec, created.PrivateIPAddress)
+			ep := w.handle(w.Client)
+			if outage {
+				w.failNextUnregistration()
+			}
+			err = ep.Unregister(t.Context(), nil)
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+				t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+			}
+		})
+	}
+}
+
+// An endpoint is registered with a cluster's second node group, and its connection is then rejected. The caller
+// names only the cluster, and so gets the endpoint from the service of the default node group. As for a working
+// endpoint, Unregister must report the mismatch instead of succeeding while the registration remains.
+func TestUnregisterOfARejectedEndpointThroughTheServiceOfAnotherNodeGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.NodeGroup.ID = w.addNodeGroup()
+		time.Sleep(time.Hour)
+		registration := w.connect(spec).Connection.ID
+		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
+		check(t, err)
+		ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
+		check(t, err)
+		err = ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
 		}
 	})
 }

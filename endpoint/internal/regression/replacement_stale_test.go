@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -122,5 +123,66 @@ func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 		}
 		check(t, first)
 		check(t, second)
+	})
+}
+
+// Terraform has re-created an endpoint at another address. Connect uses its only replacement to delete the
+// old registration. While TiDB Cloud's reads lag, somebody accepts the endpoint in the console, and that
+// acceptance fails. Connect must keep the endpoint and report ErrUnusable, as it does after its own acceptance.
+func TestReplacementEndsWhenSomebodyElseAcceptsTheEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, byHand := range map[string]bool{"Connect accepts": false, "the console accepts": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+			spec, moved := w.Spec, w.Spec
+			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
+			old := w.connect(spec).Connection.ID
+			w.deleteInAzure(spec.EndpointID)
+			w.createInAzure(moved, w.ServiceID)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if byHand && w.stateOf(old) == "" {
+					byHand = false
+					w.register(spec, moved.PrivateIPAddress)
+				}
+				return w.Simulator.Do(r)
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				t.Error("Connect has deleted Terraform's endpoint in a second replacement, and this remains:", w.remains())
+			}
+			if !errors.Is(err, endpoint.ErrUnusable) {
+				t.Errorf("got %v, want ErrUnusable", err)
+			}
+		})
+	}
+}
+
+// A FAILED registration has outlived its endpoint, and a Pending endpoint has the name. While Connect
+// confirms the failure, Terraform re-creates that endpoint at the same address. Connect has read both
+// network interfaces, so it must keep the new endpoint and register it.
+func TestReplacementKeepsTheSuccessorOfAPendingEndpointWithAFailedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		w.deleteInAzure(spec.EndpointID)
+		w.createInAzure(spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		var connected *endpoint.Endpoint
+		done := make(chan error, 1)
+		go func() {
+			var err error
+			connected, err = w.process().Connect(t.Context(), spec, nil)
+			done <- err
+		}()
+		time.Sleep(65 * time.Second)
+		w.deleteInAzure(spec.EndpointID)
+		theirs := w.createInAzure(spec, w.ServiceID)
+		check(t, <-done)
+		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+			t.Error("Connect has deleted the endpoint that Terraform had just created")
+		}
 	})
 }

@@ -1,6 +1,9 @@
 package regression
 
 import (
+	"bytes"
+	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -298,4 +301,64 @@ func TestDisconnectSparesADeadAliasThatAppearsWhileItWaitsForTiDBCloud(t *testin
 			t.Errorf("Disconnect returns %v, and has deleted the other cluster's endpoint; this remains: %s", err, w.remains())
 		}
 	})
+}
+
+// An endpoint is deleted in Azure during its acceptance, and a neighbor reuses the name with another IP
+// address. TiDB Cloud has not noticed yet, and the caller may not read network interfaces. The PENDING
+// registration shows only the address of the deleted endpoint, so Disconnect must keep the new one.
+func TestPendingLeftoverDoesNotProveTheAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
+		spec := w.Spec
+		spec.PrivateIPAddress = "10.0.0.50"
+		w.register(spec, w.createInAzure(spec, w.ServiceID).PrivateIPAddress)
+		time.Sleep(2 * time.Minute)
+		w.deleteInAzure(spec.EndpointID)
+		w.createInAzure(w.Spec, w.ServiceID)
+		err := w.withoutInterfaces().Disconnect(t.Context(), spec, nil)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+			t.Fatal("Disconnect has deleted the neighbor's endpoint, and returns", err)
+		}
+		if !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v, want ErrMismatch", err)
+		}
+	})
+}
+
+// A neighbor's rejected endpoint connects by alias to another service with the same name, and is registered
+// there. One list of the project's connections is incomplete. Disconnect must keep the endpoint.
+func TestDisconnectSparesADeadAliasAfterOneIncompleteList(t *testing.T) {
+	t.Parallel()
+	for name, omissions := range map[string]int{"complete lists": 0, "one incomplete list": 1} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			theirs, ids := w.another(simulator.Cluster{})
+			mine, alias := w.alias(w.ServiceID.String()), w.alias(ids.ServiceID)
+			w.register(theirs, w.createInAzure(theirs, alias).PrivateIPAddress)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.RejectConnection(theirs.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if err != nil {
+					return nil, err
+				}
+				body, err := io.ReadAll(response.Body)
+				if omissions > 0 && response.StatusCode == http.StatusOK && strings.Contains(r.URL.Path, "/clusters/-/") {
+					omissions, body = omissions-1, []byte(`{"privateEndpointConnections":[]}`)
+				}
+				body = bytes.ReplaceAll(body, []byte(alias.Name), []byte(mine.Name))
+				response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+				return response, err
+			})
+			err := client.Disconnect(t.Context(), w.Spec, nil)
+			if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				t.Fatal("Disconnect has deleted the neighbor's endpoint, and returns", err)
+			}
+			if !errors.Is(err, endpoint.ErrMismatch) {
+				t.Errorf("got %v, want ErrMismatch", err)
+			}
+		})
+	}
 }
