@@ -36,6 +36,9 @@ func (r *run) withLeftovers(err error) error {
 	if told.RemedyIn(nil) == "" {
 		first = "wait a minute" // the remedy was only to call again
 	}
+	if r.goal.keeps {
+		return advise(&told, first+"; then connect the endpoint again, or remove what remains[ with {Client.Disconnect}] if you no longer need it")
+	}
 	return advise(&told, first+"; then delete the endpoint again[ with {Client.Disconnect}]")
 }
 

@@ -155,7 +155,13 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 func (a *app) confirmInstance(ctx context.Context, s *session, plan endpoint.Plan, target targetView) (err error) {
 	var shown prune.Instance
 	if plan.Endpoint.ProvisioningState != "" {
-		if shown, err = prune.ReadInstance(ctx, s.azure, plan.Endpoint.ID); err != nil && !errors.Is(err, endpoint.ErrNotFound) {
+		shown, err = prune.ReadInstance(ctx, s.azure, plan.Endpoint.ID)
+		if errors.Is(err, endpoint.ErrNotFound) { // a successor could not be told from the endpoint in the plan
+			return &endpoint.Error{
+				Op: "disconnect endpoint", Origin: endpoint.OriginAzure, Resource: plan.Endpoint.ID.String(), Err: endpoint.ErrMismatch,
+				Found: "the private endpoint disappeared while the plan was being made, so nothing was deleted", Remedy: "run the command again",
+			}
+		} else if err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -524,4 +526,45 @@ func TestDisconnectByNameWarnsIfItMayNotRuleOutAnAmbiguity(t *testing.T) {
 			t.Errorf("got warnings %q and endpoints %q, want a deletion with one warning", warnings, f.inAzure("orders"))
 		}
 	})
+}
+
+// Somebody replaces an endpoint that has a custom network interface name. The old endpoint disappears
+// while disconnect waits for a slow read of the cluster, after it has made its plan. The new endpoint is
+// connected while the prompt is open. The answer applies only to the old endpoint, so the new one must stay.
+func TestDisconnectKeepsTheSuccessorOfAnEndpointThatDisappearedBeforeThePrompt(t *testing.T) {
+	for skip := range 4 { // which request for the cluster is slow
+		t.Run(strconv.Itoa(skip), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				spec, err := names{}.newSpec(f.s.defaults, wish{nic: "orders-nic"}, "orders")
+				f.check(err)
+				_, err = f.s.client.Connect(t.Context(), spec, nil)
+				f.check(err)
+				colleague, user := f.another(), f.another()
+				removed := make(chan error, 1)
+				go func() { removed <- colleague.s.client.Disconnect(t.Context(), spec, nil) }()
+				f.awaitDeleting(spec.EndpointID.String())
+				found, err := names{}.findDeletion(t.Context(), user.s, wish{}, "orders")
+				f.check(err)
+				f.check(f.sim.InjectFault(simulator.Fault{
+					Method: http.MethodGet, Path: "clusters/" + spec.NodeGroup.Cluster, Kind: simulator.FaultKindDelayReply, Delay: 20 * time.Second, Skip: skip,
+				}))
+				m, _, log := machineFor(nil, "")
+				replace := sync.OnceFunc(func() {
+					if err := <-removed; err != nil {
+						t.Error(err)
+					}
+					time.Sleep(5 * time.Minute)
+					if _, err := colleague.s.client.Connect(t.Context(), spec, nil); err != nil {
+						t.Error(err)
+					}
+				})
+				m.in = &slowAnswer{strings.NewReader("y\n"), replace}
+				_, err = (&app{machine: m}).carryOutDeletion(t.Context(), user.s, found, "orders", false, false)
+				replace() // the command may have failed before its prompt
+				if f.refusal(err); len(f.inAzure("orders")) == 0 {
+					t.Errorf("the command deleted a working endpoint that this prompt did not show:\n%s", log)
+				}
+			})
+		})
+	}
 }

@@ -469,3 +469,22 @@ func TestFailedReplacementWithOneOwnershipTagWarnsOfTheOther(t *testing.T) {
 		}
 	})
 }
+
+// A replacement has deleted the broken endpoint, and Azure then rejects the creation during an outage.
+// The user asked to connect the endpoint, so the remedy must not be to try again and then delete it.
+func TestFailedReplacementDoesNotAdviseDeletingTheEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.check(f.sim.RejectConnection(f.connect(names{}, "orders"), "by mistake"))
+		time.Sleep(time.Hour)
+		f.failCreation("orders")
+		spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, "orders")
+		f.check(err)
+		_, err = f.s.connectInFleet(t.Context(), spec)
+		if err == nil || len(f.inAzure("orders")) > 0 {
+			t.Fatalf("got %v and endpoints %q, want a replacement that stopped halfway", err, f.inAzure("orders"))
+		}
+		if remedy := f.s.words.failure(err).Remedy; strings.Contains(remedy, "delete the endpoint") {
+			t.Errorf("connect gives the remedy %q", remedy)
+		}
+	})
+}
