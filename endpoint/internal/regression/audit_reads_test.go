@@ -40,14 +40,23 @@ func TestAuditCountsReadLagInTheAgeOfAVerdict(t *testing.T) {
 			return w.Simulator.Do(r)
 		})
 		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
-		if state := w.stateOf(registration); state != "ACTIVE" {
-			t.Fatal("when the audit ends, the registration is", state)
+		w.wantActiveAndNotSafeToDelete(audit, specs[0], registration)
+	})
+}
+
+// clientWithOneWrongServiceID returns a client to which one response shows id as the resource ID of the
+// testbed's endpoint service. It sets wrong when it has sent that response.
+func (w testbed) clientWithOneWrongServiceID(id string, wrong *bool) *endpoint.Client {
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err != nil || *wrong || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+			return response, err
 		}
-		for _, f := range audit.Findings {
-			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
-				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
-			}
-		}
+		body, err := io.ReadAll(response.Body)
+		changed := bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(id))
+		*wrong = !bytes.Equal(body, changed)
+		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(changed)), int64(len(changed))
+		return response, err
 	})
 }
 
@@ -60,17 +69,7 @@ func TestAuditSparesAWorkingEndpointAfterOneWrongServiceRead(t *testing.T) {
 		seen := w.connect(w.Spec)
 		_, other := w.another(simulator.Cluster{})
 		wrong := false
-		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			response, err := w.Simulator.Do(r)
-			if err != nil || wrong || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
-				return response, err
-			}
-			body, err := io.ReadAll(response.Body)
-			changed := bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(other.ServiceID))
-			wrong = !bytes.Equal(body, changed)
-			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(changed)), int64(len(changed))
-			return response, err
-		})
+		client := w.clientWithOneWrongServiceID(other.ServiceID, &wrong)
 		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
 		if !wrong || !w.works(seen) {
 			t.Fatal("no response was wrong, or the endpoint does not work")
@@ -160,14 +159,7 @@ func TestAuditCountsARaisedConfirmAfterInTheAgeOfAVerdict(t *testing.T) {
 		time.Sleep(time.Minute)
 		registration := w.register(specs[0], created.PrivateIPAddress)
 		check(t, <-audited)
-		if state := w.stateOf(registration); state != "ACTIVE" {
-			t.Fatal("when the audit ends, the registration is", state)
-		}
-		for _, f := range audit.Findings {
-			if strings.EqualFold(f.EndpointID, specs[0].EndpointID.String()) && len(f.SafeToDelete) > 0 {
-				t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
-			}
-		}
+		w.wantActiveAndNotSafeToDelete(audit, specs[0], registration)
 	})
 }
 
@@ -183,17 +175,7 @@ func TestAuditSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 		time.Sleep(time.Hour)
 		second, other := w.another(simulator.Cluster{})
 		seen, wrong := w.connect(second), false
-		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			response, err := w.Simulator.Do(r)
-			if err != nil || wrong || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
-				return response, err
-			}
-			body, err := io.ReadAll(response.Body)
-			changed := bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(other.ServiceID))
-			wrong = !bytes.Equal(body, changed)
-			response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(changed)), int64(len(changed))
-			return response, err
-		})
+		client := w.clientWithOneWrongServiceID(other.ServiceID, &wrong)
 		audit := w.audit(client, w.Spec.NodeGroup.Cluster)
 		if !wrong || !w.works(seen) {
 			t.Fatal("no response was wrong, or the endpoint does not work")
@@ -321,5 +303,18 @@ func TestAuditLeavesOutAClusterAfterItsKeyIsRevoked(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// wantActiveAndNotSafeToDelete fails unless a registration is ACTIVE and no finding marks its endpoint safe to delete.
+func (w testbed) wantActiveAndNotSafeToDelete(audit *endpoint.Audit, spec endpoint.Spec, registration string) {
+	w.t.Helper()
+	if state := w.stateOf(registration); state != "ACTIVE" {
+		w.t.Fatal("when the audit ends, the registration is", state)
+	}
+	for _, f := range audit.Findings {
+		if strings.EqualFold(f.EndpointID, spec.EndpointID.String()) && len(f.SafeToDelete) > 0 {
+			w.t.Errorf("a working endpoint is called safe to delete in %v: %s", f.SafeToDelete, f.Kind)
+		}
 	}
 }

@@ -18,9 +18,14 @@ import (
 // throttledClient returns a client, and a function that makes its requests with the given text in their path
 // get 429 for a while.
 func (w testbed) throttledClient(path string) (*endpoint.Client, func(time.Duration)) {
+	return w.clientThrottledOn(func(r *http.Request) bool { return strings.Contains(r.URL.Path, path) })
+}
+
+// clientThrottledOn is like throttledClient, for the requests that match.
+func (w testbed) clientThrottledOn(matches func(*http.Request) bool) (*endpoint.Client, func(time.Duration)) {
 	var until time.Time
 	client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-		if strings.Contains(r.URL.Path, path) && time.Now().Before(until) {
+		if matches(r) && time.Now().Before(until) {
 			return tooMany(r, "55")
 		}
 		return w.Simulator.Do(r)

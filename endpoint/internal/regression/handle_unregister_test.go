@@ -185,14 +185,8 @@ func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
 // throttledHandle returns an Endpoint, and a function that makes its matching requests get 429 for a while.
 func (w testbed) throttledHandle(matches func(*http.Request) bool) (*endpoint.Endpoint, func(time.Duration)) {
 	w.t.Helper()
-	var until time.Time
-	ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-		if matches(r) && time.Now().Before(until) {
-			return tooMany(r, "55")
-		}
-		return w.Simulator.Do(r)
-	}))
-	return ep, func(d time.Duration) { until = time.Now().Add(d) }
+	client, throttle := w.clientThrottledOn(matches)
+	return w.handle(client), throttle
 }
 
 // Unregister reads its private endpoint, and Azure then throttles the read of the network interface for minutes.

@@ -170,19 +170,6 @@ func TestReplacementKeepsTheSuccessorOfAPendingEndpointWithAFailedRegistration(t
 		w.deleteInAzure(spec.EndpointID)
 		w.createInAzure(spec, w.ServiceID)
 		time.Sleep(time.Hour)
-		var connected *endpoint.Endpoint
-		done := make(chan error, 1)
-		go func() {
-			var err error
-			connected, err = w.process().Connect(t.Context(), spec, nil)
-			done <- err
-		}()
-		time.Sleep(65 * time.Second)
-		w.deleteInAzure(spec.EndpointID)
-		theirs := w.createInAzure(spec, w.ServiceID)
-		check(t, <-done)
-		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
-			t.Error("Connect has deleted the endpoint that Terraform had just created")
-		}
+		w.wantConnectToKeepSuccessor(spec, 65*time.Second)
 	})
 }

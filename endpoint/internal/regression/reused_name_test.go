@@ -158,6 +158,26 @@ func TestFinalizerAfterAnUndoneSubnetChange(t *testing.T) {
 	})
 }
 
+// wantConnectToKeepSuccessor starts Connect, and re-creates the private endpoint after a delay as
+// Terraform does. It fails unless Connect returns that new endpoint.
+func (w testbed) wantConnectToKeepSuccessor(spec endpoint.Spec, delay time.Duration) {
+	w.t.Helper()
+	var connected *endpoint.Endpoint
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		connected, err = w.process().Connect(w.t.Context(), spec, nil)
+		done <- err
+	}()
+	time.Sleep(delay)
+	w.deleteInAzure(spec.EndpointID)
+	theirs := w.createInAzure(spec, w.ServiceID)
+	check(w.t, <-done)
+	if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+		w.t.Error("Connect has deleted the endpoint that Terraform had just created")
+	}
+}
+
 // While Connect confirms that an acceptance has failed, Terraform re-creates the private endpoint at the
 // same address. Connect has read both network interfaces, so it must keep the new endpoint and register it.
 func TestReplacementKeepsAnEndpointThatIsRecreatedDuringItsConfirmation(t *testing.T) {
@@ -166,20 +186,7 @@ func TestReplacementKeepsAnEndpointThatIsRecreatedDuringItsConfirmation(t *testi
 		w := newTestbed(t, simulator.Options{})
 		spec := w.failAcceptance()
 		time.Sleep(time.Hour)
-		var connected *endpoint.Endpoint
-		done := make(chan error, 1)
-		go func() {
-			var err error
-			connected, err = w.process().Connect(t.Context(), spec, nil)
-			done <- err
-		}()
-		time.Sleep(35 * time.Second)
-		w.deleteInAzure(spec.EndpointID)
-		theirs := w.createInAzure(spec, w.ServiceID)
-		check(t, <-done)
-		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
-			t.Error("Connect has deleted the endpoint that Terraform had just created")
-		}
+		w.wantConnectToKeepSuccessor(spec, 35*time.Second)
 	})
 }
 
@@ -227,20 +234,7 @@ func TestReplacementKeepsTheSuccessorOfAnEndpointThatItHasRead(t *testing.T) {
 			spec.MaxReplacements = 1
 			w.register(spec, w.createInAzure(spec, w.ServiceID).PrivateIPAddress)
 			prepare(w)
-			var connected *endpoint.Endpoint
-			done := make(chan error, 1)
-			go func() {
-				var err error
-				connected, err = w.process().Connect(t.Context(), spec, nil)
-				done <- err
-			}()
-			time.Sleep(35 * time.Second)
-			w.deleteInAzure(spec.EndpointID)
-			theirs := w.createInAzure(spec, w.ServiceID)
-			check(t, <-done)
-			if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
-				t.Error("Connect has deleted the endpoint that Terraform had just created")
-			}
+			w.wantConnectToKeepSuccessor(spec, 35*time.Second)
 		})
 	}
 }
@@ -260,20 +254,7 @@ func TestReplacementKeepsTheSuccessorOfAnEndpointThatWasNotApproved(t *testing.T
 			spec.MaxReplacements = 1
 			w.register(spec, w.createInAzure(spec, w.ServiceID).PrivateIPAddress)
 			prepare(w)
-			var connected *endpoint.Endpoint
-			done := make(chan error, 1)
-			go func() {
-				var err error
-				connected, err = w.process().Connect(t.Context(), spec, nil)
-				done <- err
-			}()
-			time.Sleep(35 * time.Second)
-			w.deleteInAzure(spec.EndpointID)
-			theirs := w.createInAzure(spec, w.ServiceID)
-			check(t, <-done)
-			if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
-				t.Error("Connect has deleted the endpoint that Terraform had just created")
-			}
+			w.wantConnectToKeepSuccessor(spec, 35*time.Second)
 		})
 	}
 }
