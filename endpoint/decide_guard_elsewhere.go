@@ -9,7 +9,8 @@ import (
 // endpoint is. It sends requests only in the two cases that the ownership check cannot decide from
 // this service alone.
 func (r *run) findElsewhere(ctx context.Context) error {
-	if r.elsewhere = (Connection{}); !r.goal.removes && (!r.goal.keeps || r.spec.MaxReplacements == 0) {
+	r.elsewhere = Connection{}
+	if !r.goal.removes && (!r.goal.keeps || r.spec.MaxReplacements == 0) {
 		return nil // the run deletes no private endpoint
 	}
 	now := r.situation()

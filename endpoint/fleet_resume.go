@@ -19,7 +19,8 @@ func (f *fleet) resume(m *member, now time.Time) {
 	if !removes && !replaces {
 		return
 	}
-	if m.Touched = removes; m.Ready && replaces {
+	m.Touched = removes
+	if m.Ready && replaces {
 		m.Ready, m.Lost = false, now
 	}
 	if removes || defect != defectMissing && defect != defectOutdated { // those two are repaired without a deletion in Azure

@@ -31,7 +31,10 @@ func (r *run) act(ctx context.Context, action Action) error {
 	if err == nil {
 		// The retry may have found nothing, because the read showed an earlier registration.
 		if unsure && action == ActionUnregister {
-			r.Unproven, r.Begun.unregister = true, r.Begun.unregister && (r.goal.keeps || r.goal.removes)
+			r.Unproven = true
+			if !r.goal.keeps && !r.goal.removes {
+				r.Begun.unregister = false // Unregister confirms only a deletion that it has not begun
+			}
 		}
 		if r.Refused = (doubt{}); (action == ActionCreateEndpoint || action == ActionAccept) && r.Begun.has(action) {
 			r.Deleted = tried{} // any replacement is complete
@@ -304,7 +307,8 @@ func (r *run) failed(ctx context.Context, action Action, err error) error {
 func (r *run) beginUnregister(ctx context.Context) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.group
 	r.tell(StepDelete, r.endpoint.id.String(), "unregistering", "")
-	if r.begin(ActionUnregister); !r.Begun.remove {
+	r.begin(ActionUnregister)
+	if !r.Begun.remove {
 		r.Checked = interfaceKey(r.endpoint.Snapshot())
 	}
 	defer r.client.seen.markDeleting(connection.ID)()
