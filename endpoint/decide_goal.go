@@ -12,7 +12,8 @@ type goal struct {
 	removes bool
 	// registrationOnly: the run deletes a registration and leaves Azure alone.
 	registrationOnly bool
-	// unseen: only the registration shows whose the private endpoint is, and one read of it may be stale.
+	// unseen: the caller has seen a registration but not its private endpoint. Only that registration
+	// shows who owns the endpoint, and one read of it may be stale.
 	unseen bool
 	// preflight: before the run creates or replaces a private endpoint it checks whether a cloud
 	// would reject it.

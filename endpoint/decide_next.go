@@ -107,7 +107,8 @@ func subject(action Action, e EndpointSnapshot) string {
 	return id
 }
 
-// interfaceKey tells a private endpoint from its successors and from no endpoint. It is never "".
+// interfaceKey identifies a private endpoint by the name of its network interface. It is never "", even
+// if Azure has no endpoint. Endpoints that reuse a custom interface name have the same key.
 func interfaceKey(e EndpointSnapshot) string { return lastSegment(e.NetworkInterfaceID) + "/" }
 
 // timing contains the client options that determine pauses.

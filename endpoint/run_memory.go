@@ -73,8 +73,8 @@ type changes struct {
 	Begun tried `json:",omitzero"`
 	// Orphaned is the registration that the private endpoint had when its deletion was sent.
 	Orphaned string `json:",omitempty"`
-	// Checked is the [interfaceKey] of the private endpoint that was read before its deletion, or before that
-	// of its registration.
+	// Checked is the [interfaceKey] of the private endpoint that the run had read when it deleted the
+	// endpoint or its registration.
 	Checked string `json:",omitempty"`
 	// Unproven means that the reads after the deletion may hide that it failed, so its success must be
 	// confirmed. A stale read can be older than a Pending or re-created endpoint, and only one read

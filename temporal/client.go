@@ -59,8 +59,8 @@ func WorkflowID(key string) string { return "tidbprivatelink-fleet-" + key }
 // Set adds endpoints to the fleet of a key, or changes the specs of those with the same
 // EndpointID. It returns when the workflow has accepted the specs, not when the endpoints
 // are connected. If anything is wrong with them, the error names all problems, and
-// no spec is applied. One call takes 2 MB, some 4,000 specs, and a fleet 2 MB compressed; what
-// is more is refused.
+// no spec is applied. One call is limited to 2 MB, or about 4,000 specs, and a fleet to 2 MB
+// compressed. Set rejects a call that exceeds either limit.
 //
 // If the workflow of the key is closed, for example terminated, Set starts a new run on the
 // client's task queue. The run has the endpoints, pending changes, pause state and Config of the

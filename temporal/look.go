@@ -9,7 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
-// The states of a look. Histories store these letters.
+// The states of a LookNow call for one endpoint. Histories store these letters.
 const (
 	lookPending = 'P'
 	// lookLostFirst means that a lost step took the look before any Set or Release of its endpoint.
