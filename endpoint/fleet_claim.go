@@ -20,6 +20,8 @@ type claim struct {
 	Named bool `json:",omitempty"`
 	// Unproven is when the member last sent a creation with an unknown outcome; zero once a read has shown the endpoint.
 	Unproven time.Time `json:",omitzero"`
+	// Expired means that a later read showed no endpoint of that creation, so only the registration is claimed.
+	Expired bool `json:",omitempty"`
 	// Other is another spec at the same node group that may describe the endpoint, if Spec does not.
 	Other *Spec `json:",omitempty"`
 	// Former contains the member's earlier claims at other node groups, whose registrations must
@@ -117,7 +119,7 @@ func (m *member) updateClaim() {
 			next.Unproven = m.createdAt
 			if earlier.Group == group && sameShape(earlier.Spec, m.spec) {
 				next.Other = earlier.Other
-			} else if earlier.Group == group {
+			} else if earlier.Group == group && !earlier.Expired {
 				next.Other = &earlier.Spec // a stale read may have hidden its endpoint
 			}
 		}
@@ -136,11 +138,14 @@ func (m *member) expireCreation(e EndpointSnapshot) {
 		c.Other = nil
 	}
 	switch {
-	case e.mayBe(c.Spec):
+	case c.Expired, e.mayBe(c.Spec):
 	case c.Other != nil:
 		c.Spec, c.Other = *c.Other, nil
-	case c.Registration == "" || m.specChanged():
-		m.Owned, m.created = c.withoutEndpoint(), m.created && m.createdAt.After(c.Unproven)
+	default:
+		c.Expired, m.created = true, m.created && m.createdAt.After(c.Unproven)
+		if c.Registration == "" || m.specChanged() {
+			m.Owned = c.withoutEndpoint()
+		}
 	}
 }
 
@@ -167,7 +172,7 @@ func (m *member) narrowClaim(e EndpointSnapshot) {
 		m.expireCreation(e)
 	}
 	switch c := &m.Owned; {
-	case c.Group == "" || c.Spec.CustomNetworkInterfaceName != "" || !m.specChanged():
+	case c.Group == "" || c.Expired || c.Spec.CustomNetworkInterfaceName != "" || !m.specChanged():
 	case !e.mayBe(c.Spec):
 		c.Spec.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
 	case !c.Unproven.IsZero():

@@ -42,6 +42,9 @@ func (f *fleet) remove(m *member) {
 		return
 	}
 	spec, owned := m.spec, m.Owned
+	if owned.Expired {
+		owned = owned.withoutEndpoint()
+	}
 	switch t := m.TakenBack; {
 	case owned.Group != "":
 		spec = owned.Spec
@@ -148,9 +151,6 @@ func (f *fleet) afterRemoval(m *member) bool {
 		c := m.snapshot().Connection
 		reregistered := c.Status.registered() && cleaned.Registration != "" && c.ID != cleaned.Registration
 		if m.Next != nil && m.situation().verdict(m.spec).targets && !reregistered {
-			if !m.snapshot().mayBe(cleaned.Spec) {
-				cleaned.Unproven = time.Time{} // otherwise the claim would expire again and start another cleanup
-			}
 			f.postpone(*m.Next, standing{Owned: owned.succeededBy(cleaned)}, m) // the endpoint is there after all
 			return true
 		}

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -234,4 +235,66 @@ func TestRemoveDuringACleanupReportsTheEndpointOfALostRecreation(t *testing.T) {
 			t.Errorf("got %v, want a mismatch", err)
 		}
 	})
+}
+
+// fleetWithAFailedCreation returns a fleet whose member has never had an endpoint, because its only
+// creation got a server error. If leftover is set, a former user of the name has left a registration.
+func (w testbed) fleetWithAFailedCreation(leftover bool) (*endpoint.Fleet, endpoint.Spec) {
+	w.t.Helper()
+	if leftover {
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+	}
+	spec := w.Spec
+	spec.MaxReplacements = 1
+	fleet := fleetOf(w.t, spec)
+	w.failOneCreation(fleet)
+	return fleet, spec
+}
+
+// A member's only creation has no effect. Its spec gets a subnet that does not exist, and hours of reads
+// show no endpoint. A neighbor then creates an endpoint with Terraform in the first subnet. Remove
+// leaves that endpoint alone, whether or not the name has a leftover registration.
+func TestCleanupDoesNotReviveAnExpiredClaim(t *testing.T) {
+	t.Parallel()
+	for _, leftover := range []bool{false, true} {
+		bubble(t, fmt.Sprint("leftover ", leftover), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			service := w.activeService(w.Spec)
+			fleet, changed := w.fleetWithAFailedCreation(leftover)
+			changed.SubnetID.Name = "missing"
+			check(t, fleet.Set(changed))
+			w.seeNoEndpointForHours(fleet)
+
+			w.createInAzure(w.Spec, service)
+			fleet.LookNow()
+			if finishSaved(t, w.Client, fleet); !errors.Is(fleet.Members()[0].Err, endpoint.ErrMismatch) {
+				t.Fatalf("the member has the error %v, want ErrMismatch", fleet.Members()[0].Err)
+			}
+			fleet.Remove(changed.EndpointID)
+			if finishSaved(t, w.Client, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+				t.Error("Remove deleted a neighbor's endpoint, although the member never had one")
+			}
+		})
+	}
+}
+
+// A member's creation has no effect, and hours of reads under the same spec show no endpoint. A neighbor
+// then connects the name in that subnet, and the member's spec moves to another subnet. Remove leaves
+// the neighbor's endpoint alone, whether or not the name had a leftover registration.
+func TestClaimOverALeftoverExpiresUnderTheSameSpec(t *testing.T) {
+	t.Parallel()
+	for _, leftover := range []bool{false, true} {
+		bubble(t, fmt.Sprint("leftover ", leftover), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet, spec := w.fleetWithAFailedCreation(leftover)
+			w.seeNoEndpointForHours(fleet)
+
+			theirs := w.connect(spec)
+			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+			check(t, fleet.Set(spec))
+			w.wantRemoveToSpare(fleet, theirs)
+		})
+	}
 }
