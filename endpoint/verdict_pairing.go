@@ -13,7 +13,8 @@ type pairing struct {
 	// Interface is the ID of the endpoint's network interface. Azure creates a new interface for
 	// each endpoint.
 	Interface string `json:",omitempty"`
-	// Gone means that this package has created a successor, so the registered endpoint is gone.
+	// Gone means that the registered endpoint no longer exists. This package has created a successor, or
+	// has read a FAILED registration without an endpoint.
 	Gone bool `json:",omitempty"`
 }
 

@@ -173,3 +173,28 @@ func TestReplacementKeepsTheSuccessorOfAPendingEndpointWithAFailedRegistration(t
 		w.wantConnectToKeepSuccessor(spec, 65*time.Second)
 	})
 }
+
+// A FAILED registration has outlived its endpoint. While Connect confirms the failure, Terraform creates
+// the endpoint again at the same address. Connect must keep the new endpoint and register it.
+func TestReplacementKeepsAnEndpointThatAppearsBehindAFailedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		w.deleteInAzure(spec.EndpointID)
+		time.Sleep(time.Hour)
+		var connected *endpoint.Endpoint
+		done := make(chan error, 1)
+		go func() {
+			var err error
+			connected, err = w.process().Connect(t.Context(), spec, nil)
+			done <- err
+		}()
+		time.Sleep(20 * time.Second)
+		theirs := w.createInAzure(spec, w.ServiceID)
+		check(t, <-done)
+		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+			t.Error("Connect has deleted the endpoint that Terraform had just created")
+		}
+	})
+}
