@@ -71,8 +71,8 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case action == ActionDeleteEndpoint && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "" &&
 		(now.endpoint.suspect() || now.comparesAddress && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved):
 		return true // only the registration shows the address, and it may be a predecessor's
-	case action == ActionDeleteEndpoint && aliasOf(now.endpoint.ServiceID, now.service) && (!now.verdict(Spec{}).ready || now.endpoint.suspect()):
-		return true // a stale list may omit its registration with another service of the same name
+	case action == ActionDeleteEndpoint && now.mayServeAnotherGroup():
+		return true
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection
 		// shows that nobody needs the endpoint, and one read may be wrong about both.

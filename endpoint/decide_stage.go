@@ -107,6 +107,14 @@ func (s situation) unidentified() bool {
 	return s.recorded != "" && s.recorded != s.endpoint.Connection.ID && !uniqueInterface(s.endpoint.NetworkInterfaceID) && !begun
 }
 
+// mayServeAnotherGroup reports whether the registration at this service may be a leftover, and the private
+// endpoint may work for another node group. Only the target tells the two apart. One read of the service can
+// be wrong about it, and a stale list can omit the registration at a service with the same alias name.
+func (s situation) mayServeAnotherGroup() bool {
+	e := s.endpoint
+	return (e.ConnectionStatus == privatelink.ConnectionStatusApproved || aliasOf(e.ServiceID, s.service)) && (!s.verdict(Spec{}).ready || e.suspect())
+}
+
 // requireUsable returns an error if the endpoint is unusable.
 func (s situation) requireUsable(op string) error {
 	v := s.verdict(Spec{})

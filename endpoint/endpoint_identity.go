@@ -108,7 +108,7 @@ func (id identity) restrict(g goal) goal {
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
 		switch {
 		case g.registrationOnly && action == ActionNone && id.registration == "" && id.atOtherService(now):
-			return ActionNone, v.mismatch(opDisconnect, e.ID)
+			return ActionNone, cmp.Or(v.mismatch(opDisconnect, e.ID), unconfirmedService(now))
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
@@ -129,8 +129,16 @@ func (id identity) restrict(g goal) goal {
 // atOtherService reports whether the caller's private endpoint may be registered with another node group.
 func (id identity) atOtherService(now situation) bool {
 	e := now.endpoint
-	return now.service.identified() && e.ProvisioningState != "" && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister &&
-		!targets(e.ServiceID, e.ConnectionStatus, now.service, true)
+	return e.ProvisioningState != "" && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister && !targets(e.ServiceID, e.ConnectionStatus, now.service, true)
+}
+
+// unconfirmedService returns the error of Unregister for a service that has no resource ID yet.
+func unconfirmedService(now situation) error {
+	return &Error{
+		Op: opDisconnect, Origin: OriginTiDBCloud, Resource: now.endpoint.ID.String(), Err: ErrMismatch,
+		Found:  now.service.NodeGroup.String() + " has no registration for the endpoint, and its endpoint service has no resource ID to compare with " + now.endpoint.ServiceID,
+		Remedy: "get the endpoint from the service of the node group that it connects to",
+	}
 }
 
 // sparingLaterRegistrations returns a goal that deletes only the caller's registration, or the one that

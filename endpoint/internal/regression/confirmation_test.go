@@ -28,7 +28,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 3 * time.Minute}})
 			spec := w.failAcceptance()
 			from := time.Now().Add(110 * time.Second)
-			until := from.Add(510 * time.Second)
+			until := from.Add(630 * time.Second)
 			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 				if now := time.Now(); r.URL.Host == "management.azure.com" && now.After(from) && now.Before(until) {
 					return tooMany(r, "60")

@@ -410,3 +410,23 @@ func TestUnregisterOfARejectedEndpointThroughTheServiceOfAnotherNodeGroup(t *tes
 		}
 	})
 }
+
+// The caller gets a working endpoint from the service of another cluster, which is still being created and has no
+// resource ID. Unregister must not succeed while the endpoint stays registered and Approved.
+func TestUnregisterThroughAServiceThatIsStillBeingCreated(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		seen := w.connect(w.Spec)
+		other, _ := w.another(simulator.Cluster{JustCreated: true})
+		service, err := w.Client.Service(t.Context(), other.NodeGroup, nil)
+		check(t, err)
+		ep, err := service.Endpoint(t.Context(), w.Spec.EndpointID.String(), nil)
+		check(t, err)
+		err = ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady)
+		if time.Sleep(time.Hour); err == nil && w.works(seen) {
+			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
+		}
+	})
+}

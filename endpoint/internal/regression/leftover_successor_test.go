@@ -1,8 +1,10 @@
 package regression
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -141,4 +143,43 @@ func TestErrorAfterADeletionAndARecreationNamesTheRegistration(t *testing.T) {
 			t.Errorf("Disconnect has deleted the working endpoint and left registration %s, and the error is: %v", registration, err)
 		}
 	})
+}
+
+// An acceptance failed, the private endpoint was deleted in Azure, and its name now serves a second cluster in the
+// same subnet. One response gives the first cluster's service the resource ID of the second. Removing the first
+// cluster's endpoint must not delete the working one because of that single read.
+func TestRemovalSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
+	t.Parallel()
+	for _, call := range []string{"Delete", "Disconnect"} {
+		bubble(t, call, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.failAcceptance()
+			second, other := w.another(simulator.Cluster{})
+			armed := false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if err != nil || !armed || response.StatusCode != http.StatusOK || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+					return response, err
+				}
+				body, err := io.ReadAll(response.Body)
+				armed, body = false, bytes.ReplaceAll(body, []byte(w.ServiceID.String()), []byte(other.ServiceID))
+				response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+				return response, err
+			})
+			ep := w.handle(client)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			seen := w.connect(second)
+			armed = true
+			var err error
+			if call == "Delete" {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // still supported
+			} else {
+				err = client.Disconnect(t.Context(), w.Spec, nil)
+			}
+			if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+				t.Errorf("%s returns %v, and has deleted the working endpoint of another cluster", call, err)
+			}
+		})
+	}
 }
