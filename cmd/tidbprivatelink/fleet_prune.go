@@ -36,11 +36,25 @@ func whereTarget(t prune.Target) location {
 	return location{text: fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), name: t.Spec.EndpointID.Name}
 }
 
+// selectedGroups returns the resource group that each setting selects, even if another setting overrides it. The
+// fleet may have been applied without the other setting.
+func (n names) selectedGroups(d defaults, w wish) (groups []prune.ResourceGroup) {
+	for _, subscription := range []string{n.subscription, d.subscription, d.overriddenSubscription} {
+		groups = append(groups, prune.ResourceGroup{SubscriptionID: subscription, Name: cmp.Or(n.resourceGroup, d.resourceGroup)})
+	}
+	for _, text := range []string{w.subnet, d.subnet} {
+		if subnet, err := n.subnetID(d, text); err == nil {
+			groups = append(groups, prune.ResourceGroup{SubscriptionID: subnet.SubscriptionID, Name: cmp.Or(n.resourceGroup, subnet.ResourceGroupName)})
+		}
+	}
+	return groups
+}
+
 // planDeletions finds what --prune or --delete would delete, and warns of what it would leave.
 func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (err error) {
 	d := r.session.defaults
 	n, w := r.file.withDefaults(r.options.names, r.options.wish)
-	scope := prune.Scope{Listed: listed, DeleteListed: r.options.delete, AllClusters: r.options.allClusters, Cluster: n.cluster}
+	scope := prune.Scope{Listed: listed, DeleteListed: r.options.delete, AllClusters: r.options.allClusters, Cluster: n.cluster, Candidates: n.selectedGroups(d, w)}
 	if len(listed) == 0 {
 		// Otherwise the entries show whether the cluster of the environment or profile is meant.
 		scope.Cluster = cmp.Or(scope.Cluster, d.cluster)

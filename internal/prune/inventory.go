@@ -21,7 +21,11 @@ import (
 type ResourceGroup struct{ SubscriptionID, Name string }
 
 func groupOf(id privatelink.PrivateEndpointID) ResourceGroup {
-	return ResourceGroup{strings.ToLower(id.SubscriptionID), strings.ToLower(id.ResourceGroupName)}
+	return ResourceGroup{id.SubscriptionID, id.ResourceGroupName}.lower()
+}
+
+func (g ResourceGroup) lower() ResourceGroup {
+	return ResourceGroup{strings.ToLower(g.SubscriptionID), strings.ToLower(g.Name)}
 }
 
 // inventory contains private endpoints by key.

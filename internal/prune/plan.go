@@ -6,7 +6,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -21,6 +20,9 @@ type Scope struct {
 	// Cluster and ResourceGroup are the defaults of the fleet. They may be empty.
 	Cluster       string
 	ResourceGroup ResourceGroup
+	// Candidates are other places where the fleet may have endpoints. A candidate that cannot be read
+	// is reported in [Plan.Unsearched], whatever the cause.
+	Candidates []ResourceGroup
 	// AllClusters also deletes the fleet's endpoints at clusters that neither Cluster nor Listed uses.
 	// Without it, a single listed endpoint still puts all of the fleet's endpoints at its cluster in scope.
 	AllClusters bool
@@ -89,16 +91,22 @@ func (p Plan) Deletions() (n int) {
 // Plan finds the endpoints that the fleet owns and no longer lists. It searches the subscriptions of
 // the scope and those in which TiDB Cloud lists an endpoint, and changes nothing.
 func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
-	listed, clusters, groups := map[string]endpoint.NodeGroupID{}, map[string]bool{}, map[ResourceGroup]bool{}
+	listed, clusters, groups := map[string]endpoint.NodeGroupID{}, map[string]bool{}, map[ResourceGroup]need{}
 	for _, spec := range scope.Listed {
-		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = spec.NodeGroup, true, true
+		listed[key(spec.ID())], clusters[spec.NodeGroup.Cluster], groups[groupOf(spec.ID())] = spec.NodeGroup, true, required
 	}
 	if scope.Cluster != "" {
 		clusters[scope.Cluster] = true
 	}
-	if g := scope.ResourceGroup; g.SubscriptionID != "" {
-		g = ResourceGroup{strings.ToLower(g.SubscriptionID), strings.ToLower(g.Name)}
-		groups[g] = groups[g] || len(scope.Listed) == 0
+	include := func(g ResourceGroup, n need) {
+		if g = g.lower(); g.SubscriptionID != "" {
+			groups[g] = max(groups[g], n)
+		}
+	}
+	if len(scope.Listed) == 0 {
+		include(scope.ResourceGroup, required)
+	} else {
+		include(scope.ResourceGroup, ifAccessible)
 	}
 	ownGroups := maps.Clone(groups)
 	registrations, denied, err := f.registrations(ctx, slices.Sorted(maps.Keys(clusters)), scope.AllClusters)
@@ -107,9 +115,10 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 	}
 	inScope := func(cluster string) bool { return scope.AllClusters || clusters[cluster] }
 	for _, r := range registrations {
-		if group := groupOf(r.id); !groups[group] {
-			groups[group] = false // search it, but do not require it
-		}
+		include(groupOf(r.id), ifAccessible)
+	}
+	for _, g := range scope.Candidates {
+		include(g, optional)
 	}
 	plan := Plan{Denied: denied}
 	found := inventory{}
@@ -197,11 +206,20 @@ func specOf(e privatelink.PrivateEndpoint) endpoint.Spec {
 	return spec
 }
 
+// need determines which failures to read a resource group also fail the search.
+type need int
+
+const (
+	optional     need = iota // none
+	ifAccessible             // all, unless Azure hides the group from the caller
+	required                 // all
+)
+
 // search adds the endpoints in the subscriptions of the groups to found. If a subscription cannot be
-// listed, it lists the groups instead. It fails if it cannot read a group whose value is true.
-func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceGroup]bool) (unsearched []string, err error) {
+// listed, it lists the groups instead.
+func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceGroup]need) (unsearched []string, err error) {
 	subscriptions := map[string]error{}
-	for group, required := range groups {
+	for group, n := range groups {
 		denied, listed := subscriptions[group.SubscriptionID]
 		if !listed {
 			denied = found.addAll(ctx, f.Azure, ResourceGroup{SubscriptionID: group.SubscriptionID})
@@ -217,7 +235,7 @@ func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceG
 				continue // the resource group was deleted
 			}
 		}
-		if err != nil && (required || !inaccessible(err)) {
+		if err != nil && (n == required || n == ifAccessible && !inaccessible(err) || ctx.Err() != nil) {
 			return nil, err
 		}
 	}
