@@ -38,7 +38,17 @@ func (s *session) inheritedTags(ctx context.Context, spec endpoint.Spec) (map[st
 func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endpoint.Endpoint, error) {
 	ctx, replaced := ownertag.WithReplaced(ownertag.WithOverrides(ownertag.NewContext(ctx, "")))
 	ep, err := s.client.Connect(ctx, spec, nil)
-	if owner := replaced.Owner(spec.ID().String()); err != nil && owner.Fleet != "" && len(missingOwnerTags(spec)) > 0 {
+	if err == nil {
+		return ep, nil
+	}
+	if flags := s.lostSubnetFlags(spec); flags != nil {
+		for i, word := range flags {
+			flags[i] = quoted(word)
+		}
+		s.warn(fmt.Sprintf("the command used the subnet of the existing endpoint %s, which may have been deleted; when you run the command again, add %s",
+			spec.EndpointID.Name, strings.Join(flags, " ")))
+	}
+	if owner := replaced.Owner(spec.ID().String()); owner.Fleet != "" && len(missingOwnerTags(spec)) > 0 {
 		// The tags disappear with the private endpoint, so another run cannot read them.
 		fleet, cluster := cmp.Or(ownertag.Value(spec.Tags, ownertag.Fleet), owner.Fleet), cmp.Or(ownertag.Value(spec.Tags, ownertag.Cluster), owner.Cluster)
 		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add --tag %s --tag %s",

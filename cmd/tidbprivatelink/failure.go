@@ -90,6 +90,13 @@ func (a *app) howToResume(code int) (why, remedy string) {
 	default:
 		why += " Changes made so far were not rolled back."
 	}
+	if len(a.resumeFlags) > 0 {
+		end := slices.Index(a.args, "--") // no flag can follow it
+		if end < 0 {
+			end = len(a.args)
+		}
+		return why, "To resume, run:\n  " + commandLine(slices.Concat(a.args[:end], a.resumeFlags, a.args[end:]))
+	}
 	return why, "To resume, run the same command:\n  " + commandLine(a.args)
 }
 

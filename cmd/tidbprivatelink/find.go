@@ -93,8 +93,17 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	case err != nil:
 		return spec, err
 	}
-	w.subnet = there.SubnetID.String()
+	w.subnet, s.inferredSubnet = there.SubnetID.String(), true
 	return n.newSpec(s.defaults, w, spec.EndpointID.String())
+}
+
+// lostSubnetFlags returns the flags that another run of connect needs if the endpoint whose subnet
+// findOrNew used may be gone. With --subnet alone, a name could select another resource group.
+func (s *session) lostSubnetFlags(spec endpoint.Spec) []string {
+	if !s.inferredSubnet || !s.progress.deleted && !s.progress.sawDeletion {
+		return nil
+	}
+	return []string{"--subnet", spec.SubnetID.String(), "--resource-group", spec.EndpointID.ResourceGroupName}
 }
 
 // existing returns an existing endpoint and the service at which it was looked up.

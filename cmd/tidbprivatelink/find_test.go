@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -137,4 +138,76 @@ func TestCaseOfTheSubscriptionDoesNotDuplicateAnEndpoint(t *testing.T) {
 			t.Errorf("got %q, want one endpoint", ids)
 		}
 	})
+}
+
+// connect takes the subnet from a broken endpoint, and is interrupted after it has deleted that endpoint.
+// The same command must resume, or the first run must print the subnet to pass.
+func TestInterruptedReplacementWithoutASubnetCanBeResumed(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id := f.connect(names{}, "orders")
+		f.check(f.sim.RejectConnection(id, "by mistake"))
+		time.Sleep(time.Hour)
+		var warnings []string
+		f.s.warn = func(text string) { warnings = append(warnings, text) }
+		subnet, w := f.s.defaults.subnet, wish{maxReplacements: 1}
+		f.s.defaults.subnet = ""
+		spec, err := names{}.findOrNew(t.Context(), f.s, w, id)
+		f.check(err)
+		f.failCreation("orders")
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
+		defer cancel()
+		_, stopped := f.s.connectInFleet(ctx, spec)
+		if stopped == nil || len(f.inAzure("orders")) > 0 {
+			t.Fatalf("got %v and endpoints %q, want a replacement that stopped halfway", stopped, f.inAzure("orders"))
+		}
+		f.sim.ClearFaults()
+		time.Sleep(time.Hour)
+		told := stopped.Error() + "\n" + strings.Join(warnings, "\n")
+		if _, err := (names{}).findOrNew(t.Context(), f.s, w, id); err != nil && !strings.Contains(told, subnet) {
+			t.Errorf("the same command now fails with %q, and the first run said only: %s", err, told)
+		}
+	})
+}
+
+func TestFailedConnectPrintsTheSubnetOnlyIfItMayBeLost(t *testing.T) {
+	for name, c := range map[string]struct {
+		replacements            int
+		profile, deleting, want bool
+	}{
+		"replaced": {replacements: 1, want: true}, "deleted by somebody else": {deleting: true, want: true},
+		"kept": {}, "subnet in the profile": {replacements: 1, profile: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				id, subnet := f.connect(names{}, "orders"), f.s.defaults.subnet
+				f.check(f.sim.RejectConnection(id, "by mistake"))
+				time.Sleep(time.Hour)
+				if c.deleting {
+					_, err := f.another().s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID("orders"), nil)
+					f.check(err)
+				}
+				if !c.profile {
+					f.s.defaults.subnet = ""
+				}
+				var warnings string
+				f.s.warn = func(text string) { warnings += text }
+				spec, err := names{}.findOrNew(t.Context(), f.s, wish{maxReplacements: c.replacements}, id)
+				f.check(err)
+				f.failCreation("orders")
+				_, err = f.s.connectInFleet(t.Context(), spec)
+				if err == nil || strings.Contains(warnings, "add --subnet "+subnet+" --resource-group "+worldGroup) != c.want {
+					t.Errorf("got error %v and warnings %q", err, warnings)
+				}
+			})
+		})
+	}
+}
+
+func TestResumeCommandIncludesTheLostSubnet(t *testing.T) {
+	for args, want := range map[string]string{"connect orders": "connect orders --subnet a/b", "connect -- orders": "connect --subnet a/b -- orders"} {
+		a := &app{args: strings.Fields(args), resumeFlags: []string{"--subnet", "a/b"}}
+		if _, remedy := a.howToResume(exitInterrupted); !strings.HasSuffix(remedy, want) {
+			t.Errorf("got %q, want the command %q", remedy, want)
+		}
+	}
 }

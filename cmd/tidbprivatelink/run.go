@@ -20,6 +20,8 @@ import (
 type app struct {
 	machine
 	args []string
+	// resumeFlags must be added to args to resume the command.
+	resumeFlags []string
 	// reached: the arguments were understood, and a command has begun.
 	reached bool
 	words   words // of that command
