@@ -48,9 +48,6 @@ func (a *app) environment() (defaults, error) {
 		subscription:  cmp.Or(failure.Pasted(a.getenv(envSubscription)), profile["subscription"]),
 		resourceGroup: profile["resource-group"], subnet: profile["subnet"],
 	}
-	if d.subscription != profile["subscription"] {
-		d.overriddenSubscription = profile["subscription"]
-	}
 	if d.cluster == "" || d.cluster == profile["cluster"] {
 		d.cluster, d.nodeGroup = profile["cluster"], cmp.Or(d.nodeGroup, profile["node-group"])
 	}

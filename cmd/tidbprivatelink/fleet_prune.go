@@ -36,16 +36,16 @@ func whereTarget(t prune.Target) location {
 	return location{text: fmt.Sprintf("endpoint %q", t.Spec.EndpointID.Name), name: t.Spec.EndpointID.Name}
 }
 
-// selectedGroups returns the resource group that each setting selects, even if another setting overrides it. The
-// fleet may have been applied without the other setting.
-func (n names) selectedGroups(d defaults, w wish) (groups []prune.ResourceGroup) {
-	for _, subscription := range []string{n.subscription, d.subscription, d.overriddenSubscription} {
-		groups = append(groups, prune.ResourceGroup{SubscriptionID: subscription, Name: cmp.Or(n.resourceGroup, d.resourceGroup)})
+// defaultGroups returns the resource groups that the default subscription and the profile's subnet select. The
+// fleet may have been applied with either. An explicit subscription excludes both, because they may
+// belong to another environment that uses the same fleet name.
+func (n names) defaultGroups(d defaults) []prune.ResourceGroup {
+	if n.subscription != "" {
+		return nil
 	}
-	for _, text := range []string{w.subnet, d.subnet} {
-		if subnet, err := n.subnetID(d, text); err == nil {
-			groups = append(groups, prune.ResourceGroup{SubscriptionID: subnet.SubscriptionID, Name: cmp.Or(n.resourceGroup, subnet.ResourceGroupName)})
-		}
+	groups := []prune.ResourceGroup{{SubscriptionID: d.subscription, Name: cmp.Or(n.resourceGroup, d.resourceGroup)}}
+	if subnet, err := n.subnetID(d, d.subnet); err == nil {
+		groups = append(groups, prune.ResourceGroup{SubscriptionID: subnet.SubscriptionID, Name: cmp.Or(n.resourceGroup, subnet.ResourceGroupName)})
 	}
 	return groups
 }
@@ -54,7 +54,7 @@ func (n names) selectedGroups(d defaults, w wish) (groups []prune.ResourceGroup)
 func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (err error) {
 	d := r.session.defaults
 	n, w := r.file.withDefaults(r.options.names, r.options.wish)
-	scope := prune.Scope{Listed: listed, DeleteListed: r.options.delete, AllClusters: r.options.allClusters, Cluster: n.cluster, Candidates: n.selectedGroups(d, w)}
+	scope := prune.Scope{Listed: listed, DeleteListed: r.options.delete, AllClusters: r.options.allClusters, Cluster: n.cluster, Candidates: n.defaultGroups(d)}
 	if len(listed) == 0 {
 		// Otherwise the entries show whether the cluster of the environment or profile is meant.
 		scope.Cluster = cmp.Or(scope.Cluster, d.cluster)

@@ -39,10 +39,9 @@ func (f *fixture) applyUnregistered(name string) {
 	}
 }
 
-func TestPruningSearchesTheSubscriptionOfAnOverriddenSetting(t *testing.T) {
+func TestPruningSearchesTheDefaultsDespiteTheSubnetInTheFile(t *testing.T) {
 	for name, only := range map[string]func(defaults) defaults{
 		"default subscription": func(d defaults) defaults { return defaults{cluster: d.cluster, subscription: d.subscription} },
-		"profile subscription": func(d defaults) defaults { return defaults{cluster: d.cluster, overriddenSubscription: d.subscription} },
 		"profile subnet":       func(d defaults) defaults { return defaults{cluster: d.cluster, subnet: d.subnet} },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -43,7 +43,6 @@ type defaults struct {
 	cluster, nodeGroup          string
 	subscription, resourceGroup string
 	subnet                      string
-	overriddenSubscription      string // the profile's, if an environment variable sets another
 }
 
 // parts are what a session is made of; the real clouds and the simulated ones
