@@ -13,6 +13,7 @@ const opCheckEndpoint = "check endpoint"
 // and somebody else may reuse the name in that time.
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
+	target       string               // the service that the private endpoint connected to
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
 	// active is the registration that the last complete read showed as ready. It is "" if the client had
@@ -23,7 +24,7 @@ type identity struct {
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
 func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
-		id.subnet, id.registration = read.SubnetID, ""
+		id.subnet, id.target, id.registration = read.SubnetID, read.ServiceID, ""
 	}
 	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()
 	return id
@@ -107,15 +108,15 @@ func (id identity) restrict(g goal) goal {
 		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || accepting && !g.removes)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
 		switch {
-		case g.registrationOnly && action == ActionNone && id.registration == "" && id.atOtherService(now):
-			return ActionNone, cmp.Or(v.mismatch(opDisconnect, e.ID), unconfirmedService(now))
+		case !g.keeps && action == ActionNone && err == nil && id.atOtherService(now):
+			return ActionNone, id.otherService(now)
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
 		case g.removes && now.ServiceGone && now.service.identified() && !v.targets:
 			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+now.service.ResourceID)
 		case !inUse && id.onlyRegistration():
-			err := nameReused(e, "was created after registration "+id.registration+" lost its endpoint")
+			err := nameReused(e, "may have been created after registration "+id.registration+" lost its endpoint")
 			if own && g.removes {
 				err = withNote(err, "TiDB Cloud still has that registration")
 			}
@@ -128,16 +129,16 @@ func (id identity) restrict(g goal) goal {
 
 // atOtherService reports whether the caller's private endpoint may be registered with another node group.
 func (id identity) atOtherService(now situation) bool {
-	e := now.endpoint
-	return e.ProvisioningState != "" && e.SubnetID.Equal(id.subnet) && !now.Begun.unregister && !targets(e.ServiceID, e.ConnectionStatus, now.service, true)
+	return id.target != "" && id.registration == "" && now.Begun == tried{} && !targets(id.target, "", now.service, true)
 }
 
-// unconfirmedService returns the error of Unregister for a service that has no resource ID yet.
-func unconfirmedService(now situation) error {
+// otherService returns the error of a removal that cannot reach the endpoint's registration.
+func (id identity) otherService(now situation) error {
 	return &Error{
 		Op: opDisconnect, Origin: OriginTiDBCloud, Resource: now.endpoint.ID.String(), Err: ErrMismatch,
-		Found:  now.service.NodeGroup.String() + " has no registration for the endpoint, and its endpoint service has no resource ID to compare with " + now.endpoint.ServiceID,
-		Remedy: "get the endpoint from the service of the node group that it connects to",
+		Found: now.service.NodeGroup.String() + " has no registration for the endpoint, but another node group may have one: the private endpoint was read with the target " +
+			id.target + ", and this node group's endpoint service is " + cmp.Or(now.service.ResourceID, "not created yet"),
+		Remedy: "get the endpoint from the service of the node group that it connects to, then try again",
 	}
 }
 

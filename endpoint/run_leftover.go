@@ -124,7 +124,7 @@ func (r *run) leftovers(e EndpointSnapshot) (left string, halfway bool) {
 	case r.Begun.remove && r.Deleted.remove && !r.deletionFailed(e):
 		return "Azure has accepted the deletion, so the private endpoint may be gone, and " + cmp.Or(registration, "no registration was listed"), true
 	case r.Deleted == tried{} && !r.deletedAt(e).IsZero():
-		return "an earlier call may have deleted the private endpoint, and " + cmp.Or(registration, "no registration was listed"), true
+		return "an earlier call may have deleted the private endpoint or its registration, and " + cmp.Or(registration, "no registration was listed"), true
 	case judge(r.spec, r.service.Snapshot(), e, r.Paired).ready:
 		return "nothing was deleted, and the connection still works", false
 	}

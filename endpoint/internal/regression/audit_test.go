@@ -266,3 +266,51 @@ func TestAuditCountsTheAgeOfAVerdictFromItsFirstRequest(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint was moved to a second cluster and has left a registration with the first. Another endpoint in its
+// subnet connects to the first cluster. An audit of a third cluster must not call the two duplicates, because each
+// is the only way to its cluster.
+func TestAuditDoesNotCallEndpointsOfTwoClustersDuplicates(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		moved, _ := w.another(simulator.Cluster{})
+		w.connect(moved)
+		other := w.Spec
+		other.EndpointID.Name = "other"
+		w.connect(other)
+		third, _ := w.another(simulator.Cluster{})
+		audit, err := w.Client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{third.NodeGroup.Cluster}}, nil)
+		check(t, err)
+		for _, f := range audit.Findings {
+			if f.Kind == endpoint.FindingKindDuplicate {
+				t.Errorf("%s: %s", f.Found, f.Remedy)
+			}
+		}
+	})
+}
+
+// Azure's reads lag for longer than the audit's interval, so both reads miss an endpoint that has just been accepted.
+func TestAuditDoesNotMarkANewRegistrationSafeToDelete(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.register(w.Spec, w.createInAzure(w.Spec, w.activeService(w.Spec)).PrivateIPAddress)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case readsEndpoint(r, w.Spec):
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+			case strings.HasSuffix(r.URL.Path, "/privateEndpoints"):
+				return answer(r, http.StatusOK, `{"value":[]}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		audit, err := client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		check(t, err)
+		if f := audit.Findings; len(f) != 1 || f[0].Kind != endpoint.FindingKindNoPrivateEndpoint || len(f[0].SafeToDelete) > 0 {
+			t.Errorf("got %+v, want one missing private endpoint and nothing that is safe to delete", f)
+		}
+	})
+}

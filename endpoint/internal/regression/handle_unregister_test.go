@@ -430,3 +430,33 @@ func TestUnregisterThroughAServiceThatIsStillBeingCreated(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is connected to a cluster's second node group. The caller names only the cluster, so its Endpoint
+// shows a private endpoint of another service. That private endpoint is then deleted in Azure, as the error of
+// Delete advises. Neither removal must succeed while TiDB Cloud still has the registration.
+func TestRemovalThroughAnotherNodeGroupAfterADeletionInAzure(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{"Unregister", "Delete"} {
+		bubble(t, method, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.NodeGroup.ID = w.addNodeGroup()
+			time.Sleep(time.Hour)
+			registration := w.connect(spec).Connection.ID
+			service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
+			check(t, err)
+			ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
+			check(t, err)
+			w.deleteInAzure(spec.EndpointID)
+			if method == "Delete" {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+			} else {
+				err = ep.Unregister(t.Context(), nil)
+			}
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+				t.Error("the call succeeds, and the registration is", w.stateOf(registration))
+			}
+		})
+	}
+}
