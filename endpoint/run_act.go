@@ -309,7 +309,10 @@ func (r *run) beginUnregister(ctx context.Context) error {
 	r.tell(StepDelete, r.endpoint.id.String(), "unregistering", "")
 	r.begin(ActionUnregister)
 	if !r.Begun.remove {
-		r.Checked = interfaceKey(r.endpoint.Snapshot())
+		r.Orphaned, r.Checked = connection.ID, interfaceKey(r.endpoint.Snapshot())
+		if r.situation().defect() == defectOutdated {
+			r.Checked = interfaceKey(EndpointSnapshot{}) // the registration's own endpoint is gone
+		}
 	}
 	defer r.client.seen.markDeleting(connection.ID)()
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)

@@ -71,7 +71,7 @@ func (m *memory) adjustClock(saved, due, now time.Time) {
 // changes records the changes that a run has started.
 type changes struct {
 	Begun tried `json:",omitzero"`
-	// Orphaned is the registration that the private endpoint had when its deletion was sent.
+	// Orphaned is the registration that the private endpoint had when the run deleted the endpoint or the registration.
 	Orphaned string `json:",omitempty"`
 	// Checked is the [interfaceKey] of the private endpoint that the run had read when it deleted the
 	// endpoint or its registration.

@@ -1,7 +1,9 @@
 package regression
 
 import (
+	"bytes"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -195,6 +197,36 @@ func TestReplacementKeepsAnEndpointThatAppearsBehindAFailedRegistration(t *testi
 		check(t, <-done)
 		if connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
 			t.Error("Connect has deleted the endpoint that Terraform had just created")
+		}
+	})
+}
+
+// Terraform has re-created an endpoint at another address, so Connect deletes only the old registration.
+// The next read of Azure wrongly shows the connection as Disconnected. Connect must keep the endpoint.
+func TestReplacementKeepsASuccessorAfterOneWrongConnectionStatus(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec, moved := w.Spec, w.Spec
+		spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
+		old := w.connect(spec).Connection.ID
+		w.deleteInAzure(spec.EndpointID)
+		theirs := w.createInAzure(moved, w.ServiceID)
+		time.Sleep(time.Hour)
+		wrong := true
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err != nil || !wrong || !readsEndpoint(r, spec) || w.stateOf(old) != "" {
+				return response, err
+			}
+			wrong = false
+			body, err := io.ReadAll(response.Body)
+			check(t, err)
+			return answer(r, http.StatusOK, string(bytes.ReplaceAll(body, []byte(`"Pending"`), []byte(`"Disconnected"`))))
+		})
+		connected, err := client.Connect(t.Context(), spec, nil)
+		if check(t, err); connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+			t.Error("Connect has deleted Terraform's endpoint because of one read")
 		}
 	})
 }

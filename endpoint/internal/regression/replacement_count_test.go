@@ -1,0 +1,128 @@
+package regression
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// Terraform has re-created an endpoint at another address, and Connect uses its only replacement to delete
+// the old registration. The response is lost, and the retries are throttled. Meanwhile,
+// somebody accepts the endpoint in the console, and that acceptance fails. Connect must keep the endpoint
+// and report ErrUnusable, as it does when the response arrives.
+func TestLostUnregistrationCountsAsAReplacement(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec, moved := w.Spec, w.Spec
+			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
+			old := w.connect(spec).Connection.ID
+			w.deleteInAzure(spec.EndpointID)
+			theirs := w.createInAzure(moved, w.ServiceID)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+			accepted := false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if !accepted && w.stateOf(old) == "" {
+					accepted = true
+					w.register(spec, moved.PrivateIPAddress)
+				}
+				deletes := lost && r.Method == http.MethodDelete && strings.HasSuffix(r.URL.Path, old)
+				if deletes && w.stateOf(old) != "ACTIVE" {
+					return tooMany(r, "60")
+				}
+				response, err := w.Simulator.Do(r)
+				if deletes && err == nil && response.StatusCode == http.StatusOK {
+					return answer(r, http.StatusGatewayTimeout, `{"code":504,"message":"timeout"}`)
+				}
+				return response, err
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			if now, readErr := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); readErr != nil || now.NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted Terraform's endpoint in a second replacement")
+			}
+			if !errors.Is(err, endpoint.ErrUnusable) {
+				t.Errorf("got %v, want ErrUnusable", err)
+			}
+		})
+	}
+}
+
+// Connect uses its only replacement to delete a failed endpoint, and a gateway reports a timeout for that
+// deletion. An operator finishes the repair by hand, and that acceptance fails too. Connect must not delete
+// a second endpoint.
+func TestLostDeletionCountsAsAReplacement(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.failAcceptance()
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+			var theirs string
+			deletions, repaired := 0, make(chan struct{})
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if r.Method != http.MethodDelete || r.URL.Host != "management.azure.com" {
+					return response, err
+				}
+				if deletions++; deletions > 1 {
+					return response, err
+				}
+				go func() {
+					defer close(repaired)
+					w.unregister()
+					created := w.createInAzure(spec, w.ServiceID)
+					theirs = created.NetworkInterfaceID
+					w.register(spec, created.PrivateIPAddress)
+				}()
+				if lost {
+					return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
+				}
+				return response, err
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			<-repaired
+			if now, readErr := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); readErr != nil || now.NetworkInterfaceID != theirs {
+				t.Errorf("with MaxReplacements 1, Connect has deleted %d private endpoints", deletions)
+			}
+			if !errors.Is(err, endpoint.ErrUnusable) {
+				t.Errorf("got %v, want ErrUnusable", err)
+			}
+		})
+	}
+}
+
+// Connect deletes a rejected endpoint, and Azure then throttles it. Meanwhile, somebody else creates and
+// accepts the new endpoint, and that acceptance fails. Connect may replace twice, so it must succeed.
+func TestReplacementContinuesAfterAnotherProgramsAcceptanceFails(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 2
+		w.connect(spec)
+		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+		check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			azure := r.URL.Host == "management.azure.com"
+			if azure && time.Now().Before(until) {
+				return tooMany(r, "60")
+			}
+			if azure && r.Method == http.MethodDelete && until.IsZero() {
+				until = time.Now().Add(150 * time.Second)
+				time.AfterFunc(15*time.Second, func() { w.connectByHand(spec) })
+			}
+			return w.Simulator.Do(r)
+		})
+		_, err := client.Connect(t.Context(), spec, nil)
+		check(t, err)
+	})
+}
