@@ -114,8 +114,8 @@ func (f *Fleet) Check(specs ...Spec) error {
 // ones, as [Spec.ID] returns them.
 //
 // A member is removed with the last spec that described its endpoint, even if another spec was set
-// since. If somebody else's endpoint has the name, it is left alone, and the member stays with an
-// error that matches [ErrMismatch] until [Fleet.Release] drops it.
+// since. If there is no such spec, its current spec is used. An endpoint that this spec does not describe is
+// left alone, and the member stays with an error that matches [ErrMismatch] until [Fleet.Release] drops it.
 //
 // A later Set keeps the endpoint if its deletion has not begun and the spec describes it as the fleet
 // last read it. Otherwise the removal finishes first, and then the endpoint is created again.
