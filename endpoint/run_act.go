@@ -351,7 +351,6 @@ func (r *run) lookForRegistration(ctx context.Context) error {
 // beginDelete sends the deletion once. A retry without a read could delete an endpoint that somebody
 // has created since, so the run reads before it retries.
 func (r *run) beginDelete(ctx context.Context) error {
-	r.keepOwnerTags(ctx)
 	now := r.endpoint.Snapshot()
 	if r.Paired.Registration != now.Connection.ID {
 		r.pair(pair(now))
@@ -365,6 +364,9 @@ func (r *run) beginDelete(ctx context.Context) error {
 	r.begin(ActionDeleteEndpoint)
 	defer r.client.seen.markDeleting(now.Connection.ID, now.NetworkInterfaceID)()
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.id, nil)
+	if missing := r.reply != nil && r.reply.StatusCode == http.StatusNoContent; !missing && !rejected(err) {
+		r.keepOwnerTags(ctx)
+	}
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):
 		if err := r.refreshAzure(ctx); err != nil {

@@ -17,7 +17,7 @@ func (r *run) tagsForExisting(ctx context.Context) map[string]string {
 	return tags
 }
 
-// keepOwnerTags notes the ownership tags of an endpoint that is about to be replaced, so that its
+// keepOwnerTags notes the ownership tags of an endpoint that the run may have deleted, so that its
 // successor has the same owner, or none. It also reports them to the CLI, in case the replacement fails.
 func (r *run) keepOwnerTags(ctx context.Context) {
 	e := r.endpoint

@@ -488,3 +488,73 @@ func TestFailedReplacementDoesNotAdviseDeletingTheEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// A fleet's endpoint is rejected, and another team runs connect with replacements for that name and subnet.
+// Azure throttles the team's deletion, and the fleet's owner deletes the endpoint in the meantime. The
+// command has deleted nothing in Azure, so its new endpoint must not join the fleet and be pruned.
+func TestEndpointDoesNotInheritAnOwnerAfterARefusedDeletion(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a", "b"))
+		id := f.onlyID("b")
+		f.check(f.sim.RejectConnection(id.String(), "no longer needed"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodDelete, Path: "privateEndpoints/b", Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: 3 * time.Minute,
+		}))
+		connected := f.replaceInBackground("b")
+		for len(f.sim.UnfiredFaults()) > 0 && len(connected) == 0 {
+			time.Sleep(time.Second)
+		}
+		f.deleteInAzure(id)
+		f.check(<-connected)
+		time.Sleep(time.Hour)
+		f.another().applyFleet(shop("a"))
+		if len(f.inAzure("b")) == 0 {
+			t.Error("the fleet pruned the other team's endpoint")
+		}
+	})
+}
+
+// The owner of a fleet deletes its rejected endpoint while another team's connect is about to replace it.
+// Azure still shows the endpoint, so the command sends a deletion that has no effect. Its new endpoint must
+// not join the fleet and be pruned.
+func TestEndpointDoesNotInheritAnOwnerFromAStaleRead(t *testing.T) {
+	for _, delay := range []time.Duration{time.Minute, 105 * time.Second, 115 * time.Second, 125 * time.Second} {
+		t.Run(delay.String(), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a", "b"))
+				id := f.onlyID("b")
+				f.check(f.sim.RejectConnection(id.String(), "no longer needed"))
+				f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+				time.Sleep(time.Hour)
+				connected := f.replaceInBackground("b")
+				time.Sleep(delay)
+				for _, e := range f.sim.Snapshot().PrivateEndpoints {
+					if e.ID == id.String() && e.ProvisioningState == "Deleting" {
+						t.Fatal("the team's command was the first to delete the endpoint")
+					}
+				}
+				f.deleteInAzure(id)
+				f.check(<-connected)
+				time.Sleep(time.Hour)
+				f.another().applyFleet(shop("a"))
+				if len(f.inAzure("b")) == 0 {
+					t.Error("the fleet pruned the other team's endpoint")
+				}
+			})
+		})
+	}
+}
+
+// replaceInBackground runs connect with one replacement in another process, and returns its result.
+func (f *fixture) replaceInBackground(name string) <-chan error {
+	f.t.Helper()
+	spec, err := names{}.newSpec(f.s.defaults, wish{maxReplacements: 1}, name)
+	f.check(err)
+	other, result := f.another(), make(chan error, 1)
+	go func() {
+		_, err := other.s.connectInFleet(f.t.Context(), spec)
+		result <- err
+	}()
+	return result
+}

@@ -24,7 +24,7 @@ func WithReplaced(ctx context.Context) (context.Context, *Replaced) {
 	return context.WithValue(ctx, replacedKey{}, r), r
 }
 
-// NoteReplaced records the tags of an endpoint that is about to be replaced, if ctx came from [WithReplaced].
+// NoteReplaced records the tags of an endpoint that may have been deleted, if ctx came from [WithReplaced].
 func NoteReplaced(ctx context.Context, id string, tags map[string]string) {
 	if r, ok := ctx.Value(replacedKey{}).(*Replaced); ok {
 		r.mu.Lock()
