@@ -118,20 +118,20 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		}
 		return d, nil
 	}
-	if dryRun || !yes {
+	switch {
+	case dryRun:
 		plan, err := s.client.PlanDisconnect(ctx, spec, nil)
 		if err != nil {
 			return nil, err
 		}
-		target := s.target(ctx, spec, plan)
-		if dryRun {
-			return planDocument(plan, target)
-		}
+		return planDocument(plan, s.target(ctx, spec, plan))
+	case !yes:
 		showWarnings()
-		if err := a.confirmInstance(ctx, s, plan, target); err != nil {
+		confirmed, err := a.confirmInstance(ctx, s, spec)
+		if err != nil {
 			return nil, err
 		}
-		spec, shownAbsent = pinned(spec, plan.Endpoint)
+		spec, shownAbsent = pinned(spec, confirmed)
 	}
 	err = s.client.Disconnect(ctx, spec, nil)
 	if shownAbsent && errors.Is(err, endpoint.ErrMismatch) { // the library would quote the made-up names
@@ -150,25 +150,29 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id, s.progress.sawDeletion), nil
 }
 
-// confirmInstance prompts for a deletion, and returns an error if the private endpoint is re-created
-// before the user answers.
-func (a *app) confirmInstance(ctx context.Context, s *session, plan endpoint.Plan, target targetView) (err error) {
-	var shown prune.Instance
-	if plan.Endpoint.ProvisioningState != "" {
-		shown, err = prune.ReadInstance(ctx, s.azure, plan.Endpoint.ID)
-		if errors.Is(err, endpoint.ErrNotFound) { // a successor could not be told from the endpoint in the plan
-			return &endpoint.Error{
-				Op: "disconnect endpoint", Origin: endpoint.OriginAzure, Resource: plan.Endpoint.ID.String(), Err: endpoint.ErrMismatch,
-				Found: "the private endpoint disappeared while the plan was being made, so nothing was deleted", Remedy: "run the command again",
-			}
-		} else if err != nil {
-			return err
+// confirmInstance plans a deletion, prompts for it, and returns the endpoint that the prompt showed. It
+// returns an error if the private endpoint is re-created before the user answers.
+func (a *app) confirmInstance(ctx context.Context, s *session, spec endpoint.Spec) (none endpoint.EndpointSnapshot, _ error) {
+	// A read that followed the plan could show a successor of the endpoint in the plan.
+	instance, readErr := prune.ReadInstance(ctx, s.azure, spec.ID())
+	plan, err := s.client.PlanDisconnect(ctx, spec, nil)
+	switch {
+	case err != nil:
+		return none, err
+	case plan.Endpoint.ProvisioningState == "":
+		instance = prune.Instance{}
+	case errors.Is(readErr, endpoint.ErrNotFound):
+		return none, &endpoint.Error{
+			Op: "disconnect endpoint", Origin: endpoint.OriginAzure, Resource: plan.Endpoint.ID.String(), Err: endpoint.ErrMismatch,
+			Found: "the private endpoint appeared while the plan was being made, so nothing was deleted", Remedy: "run the command again",
 		}
+	case readErr != nil:
+		return none, readErr
 	}
-	if err := a.confirm(ctx, s, plan, target); err != nil {
-		return err
+	if err := a.confirm(ctx, s, plan, s.target(ctx, spec, plan)); err != nil {
+		return none, err
 	}
-	return shown.CheckNotRecreated(ctx, s.azure)
+	return plan.Endpoint, instance.CheckNotRecreated(ctx, s.azure)
 }
 
 // pinned narrows spec to the subnet and network interface that a prompt showed, because the name can be

@@ -568,3 +568,41 @@ func TestDisconnectKeepsTheSuccessorOfAnEndpointThatDisappearedBeforeThePrompt(t
 		})
 	}
 }
+
+// The user disconnects a broken endpoint that has a custom interface name. While TiDB Cloud throttles a
+// read for the prompt, a colleague replaces the endpoint. If the prompt describes the broken endpoint,
+// the answer must not delete its successor.
+func TestDisconnectKeepsASuccessorThatWasCreatedBeforeThePrompt(t *testing.T) {
+	for skip := range 4 { // which request for the cluster is throttled
+		t.Run(strconv.Itoa(skip), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				spec, err := names{}.newSpec(f.s.defaults, wish{nic: "orders-nic", maxReplacements: 1}, "orders")
+				f.check(err)
+				_, err = f.s.client.Connect(t.Context(), spec, nil)
+				f.check(err)
+				f.check(f.sim.RejectConnection(spec.EndpointID.String(), "by mistake"))
+				time.Sleep(time.Hour)
+				colleague, user, replaced := f.another(), f.another(), make(chan error, 1)
+				go func() {
+					_, err := colleague.s.client.Connect(t.Context(), spec, nil)
+					replaced <- err
+				}()
+				f.awaitDeleting(spec.EndpointID.String())
+				found, err := names{}.findDeletion(t.Context(), user.s, wish{}, "orders")
+				f.check(err)
+				f.check(f.sim.InjectFault(simulator.Fault{
+					Method: http.MethodGet, Path: "clusters/" + spec.NodeGroup.Cluster, Skip: skip,
+					Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: 50 * time.Second,
+				}))
+				m, _, log := machineFor(nil, "")
+				m.in = &slowAnswer{strings.NewReader("y\n"), func() { time.Sleep(10 * time.Minute) }}
+				_, err = (&app{machine: m}).carryOutDeletion(t.Context(), user.s, found, "orders", false, false)
+				f.check(<-replaced)
+				showedSuccessor := strings.Contains(log.String(), "state is "+stateUnregistered)
+				if f.refusal(err); !showedSuccessor && len(f.inAzure("orders")) == 0 {
+					t.Errorf("the command deleted a working endpoint that this prompt did not show:\n%s", log)
+				}
+			})
+		})
+	}
+}
