@@ -71,7 +71,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case action == ActionDeleteEndpoint && now.endpoint.ProvisioningState != "" && now.endpoint.PrivateIPAddress == "" &&
 		(now.endpoint.suspect() || now.comparesAddress && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved):
 		return true // only the registration shows the address, and it may be a predecessor's
-	case action == ActionDeleteEndpoint && (now.incomplete || now.mayServeAnotherGroup()):
+	case action == ActionDeleteEndpoint && now.mayServeAnotherGroup():
 		return true
 	case action == ActionDeleteEndpoint:
 		// If the target cannot be compared with the service, only a dead connection

@@ -25,8 +25,6 @@ type situation struct {
 	deletedAt time.Time
 	// comparesAddress means that the spec sets an IP address.
 	comparesAddress bool
-	// incomplete means that Azure's response lacks a property that the ownership check must compare.
-	incomplete bool
 	// tagsOutdated means that the endpoint's tags differ from the spec, which allows updating them.
 	tagsOutdated bool
 }

@@ -73,9 +73,9 @@ type UnregisterOptions struct {
 // registered, or if its connection in Azure is Pending or Approved. Once TiDB Cloud has accepted the
 // deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
-// Unregister deletes only a registration in this node group. If there is none, and the private endpoint
-// connected to another service when it was obtained or last refreshed, the error matches [ErrMismatch].
-// Get the endpoint from the service of its own node group instead.
+// Unregister deletes only a registration in this node group. If the endpoint connected to another service
+// and had no registration here when it was obtained or last refreshed, and it still has none, the error matches
+// [ErrMismatch]. Get the endpoint from the service of its own node group instead.
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
 // [ErrMismatch]. See [Endpoint.Refresh]. However, a new endpoint in the same subnet can count as the same

@@ -13,9 +13,12 @@ const opCheckEndpoint = "check endpoint"
 // and somebody else may reuse the name in that time.
 type identity struct {
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
-	target       string               // the service that the private endpoint connected to
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
+	// target is the service of a private endpoint that had no registration in this node group, and
+	// approved means that its connection was Approved nevertheless.
+	target   string
+	approved bool
 	// active is the registration that the last complete read showed as ready. It is "" if the client had
 	// just deleted the endpoint, until repeated reads show that it still exists.
 	active string
@@ -24,7 +27,11 @@ type identity struct {
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
 func (id identity) after(read EndpointSnapshot) identity {
 	if read.ProvisioningState != "" {
-		id.subnet, id.target, id.registration = read.SubnetID, read.ServiceID, ""
+		id.subnet, id.registration = cmp.Or(read.SubnetID, id.subnet), ""
+		id.target, id.approved = read.ServiceID, read.ConnectionStatus == privatelink.ConnectionStatusApproved
+	}
+	if !read.Connection.Status.Acceptable() {
+		id.target = ""
 	}
 	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()
 	return id
@@ -129,7 +136,7 @@ func (id identity) restrict(g goal) goal {
 
 // atOtherService reports whether the caller's private endpoint may be registered with another node group.
 func (id identity) atOtherService(now situation) bool {
-	return id.target != "" && id.registration == "" && now.Begun == tried{} && !targets(id.target, "", now.service, true)
+	return id.target != "" && now.Begun == tried{} && !targets(id.target, "", now.service, !id.approved)
 }
 
 // otherService returns the error of a removal that cannot reach the endpoint's registration.

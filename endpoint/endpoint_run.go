@@ -33,6 +33,9 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		e.known.registered = err != nil && (e.known.registered || run.Unproven)
+		if run.Begun != (tried{}) {
+			e.known.target = "" // this node group had something to delete
+		}
 	}
 	return run, err
 }

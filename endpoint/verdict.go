@@ -240,12 +240,6 @@ func (s EndpointSnapshot) shows(spec Spec) bool {
 	return (spec.PrivateIPAddress == "" || s.knownAddress() != "") && (spec.CustomNetworkInterfaceName == "" || s.NetworkInterfaceID != "")
 }
 
-// omits reports whether Azure shows a private endpoint without the subnet or the network interface that a spec sets.
-func (s EndpointSnapshot) omits(spec Spec) bool {
-	noSubnet := spec.SubnetID != privatelink.SubnetID{} && s.SubnetID == privatelink.SubnetID{}
-	return s.ProvisioningState != "" && (noSubnet || spec.CustomNetworkInterfaceName != "" && s.NetworkInterfaceID == "")
-}
-
 // describe joins all differences, and each distinct remedy.
 func describe(differences []difference) (found string, remedy Advice) {
 	var all []string

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -459,4 +460,52 @@ func TestRemovalThroughAnotherNodeGroupAfterADeletionInAzure(t *testing.T) {
 			}
 		})
 	}
+}
+
+// An endpoint is moved to a cluster's second node group. The caller names only the cluster, and gets the endpoint
+// while a stale list of the default node group still shows it as DISCOVERED. An hour later that node group has no
+// registration, so Unregister must report the mismatch instead of succeeding while the connection works.
+func TestUnregisterThroughTheFormerNodeGroupAfterAStaleList(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+		moved := w.Spec
+		moved.NodeGroup.ID = w.addNodeGroup()
+		time.Sleep(time.Hour)
+		second, err := w.process().Service(t.Context(), moved.NodeGroup, nil)
+		check(t, err)
+		target, err := privatelink.ParsePrivateLinkServiceID(second.Snapshot().ResourceID)
+		check(t, err)
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		w.deleteInAzure(w.Spec.EndpointID)
+		w.createInAzure(moved, target)
+		ep := w.handle(w.Client)
+		seen := w.connect(moved)
+		time.Sleep(time.Hour)
+		err = ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); err == nil && w.works(seen) {
+			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
+		}
+	})
+}
+
+// Two endpoint services have the same name, and an endpoint connects to the second by alias. The caller gets it from
+// the first, which has never listed it. Unregister must not succeed while the connection works.
+func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		second, ids := w.another(simulator.Cluster{})
+		alias := w.alias(ids.ServiceID)
+		w.createInAzure(second, alias)
+		registration := w.connect(second).Connection.ID
+		ep := w.handle(w.clientSeeing(w.alias(w.ServiceID.String()).Name, alias.Name))
+		err := ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+		}
+	})
 }

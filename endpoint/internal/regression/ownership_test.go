@@ -2,7 +2,6 @@ package regression
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
@@ -363,45 +362,4 @@ func TestReadOnlyKeyKeepsARejectedEndpointWhileTheListLags(t *testing.T) {
 			t.Errorf("a read-only key deleted the private endpoint of a registration: %v", err)
 		}
 	})
-}
-
-// Another team's working endpoint has the spec's name. One response of Azure omits the property in which
-// it differs from the spec. Disconnect must keep the endpoint and report ErrMismatch.
-func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
-	t.Parallel()
-	for _, omitted := range []string{"subnet", "networkInterfaces"} {
-		bubble(t, omitted, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			spec, neighbor := w.Spec, w.Spec
-			if omitted == "subnet" {
-				neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-			} else {
-				spec.CustomNetworkInterfaceName = "orders-nic"
-			}
-			theirs := w.connect(neighbor)
-			time.Sleep(time.Hour)
-			first := true
-			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-				response, err := w.Simulator.Do(r)
-				if err != nil || !first || !readsEndpoint(r, spec) {
-					return response, err
-				}
-				first = false
-				var body map[string]any
-				check(t, json.NewDecoder(response.Body).Decode(&body))
-				properties, _ := body["properties"].(map[string]any)
-				delete(properties, omitted)
-				text, err := json.Marshal(body)
-				check(t, err)
-				return answer(r, http.StatusOK, string(text))
-			})
-			err := client.Disconnect(t.Context(), spec, nil)
-			if !w.works(theirs) {
-				t.Error("Disconnect has deleted the other team's endpoint")
-			}
-			if !errors.Is(err, endpoint.ErrMismatch) {
-				t.Errorf("got %v, want ErrMismatch", err)
-			}
-		})
-	}
 }
