@@ -230,3 +230,38 @@ func TestReplacementKeepsASuccessorAfterOneWrongConnectionStatus(t *testing.T) {
 		}
 	})
 }
+
+// A FAILED registration has outlived its endpoint by an hour. Terraform starts to create the endpoint again,
+// at another address, just before Connect begins. Azure names the network interface at once, but creates it
+// only at the end of the operation, and reads of it lag by less than ConfirmAfter. The address shows that the
+// endpoint is newer than the registration, so Connect must keep the endpoint and register it.
+func TestReplacementKeepsASuccessorWhoseInterfaceAppearsLate(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ creation, lag time.Duration }{
+		"usual creation, short lag": {20 * time.Second, 60 * time.Second},
+		"usual creation, long lag":  {20 * time.Second, 110 * time.Second},
+		"slow creation, short lag":  {90 * time.Second, 45 * time.Second},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Durations: simulator.Durations{PrivateEndpoint: c.creation}})
+			spec := w.failAcceptance()
+			w.deleteInAzure(spec.EndpointID)
+			w.createInAzure(withAnotherName(spec), w.ServiceID) // takes the registered address
+			time.Sleep(time.Hour)
+			w.startCreating(spec)
+			visible := time.Now().Add(c.creation + c.lag)
+			theirs, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+			check(t, err)
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if strings.EqualFold(r.URL.Path, theirs.NetworkInterfaceID) && time.Now().Before(visible) {
+					return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+				}
+				return w.Simulator.Do(r)
+			})
+			connected, err := client.Connect(t.Context(), spec, nil)
+			if check(t, err); connected.Snapshot().NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted the endpoint that Terraform had created at another address")
+			}
+		})
+	}
+}
