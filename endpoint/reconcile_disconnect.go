@@ -56,7 +56,11 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 	if slices.Contains(state.Removed, spec.key()) {
 		// A call of Reconcile whose result was lost may have created the endpoint again.
 		_, err := c.azure.GetPrivateEndpoint(pipeline.Once(ctx), spec.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-		corrected := state.RemovedFrom != NodeGroupID{} && state.RemovedFrom != spec.NodeGroup && spec.validateNames() == nil
+		skipped := state.Skipped == spec.key()
+		corrected := (skipped || state.RemovedFrom != NodeGroupID{} && state.RemovedFrom != spec.NodeGroup) && spec.validateNames() == nil
+		if corrected && skipped {
+			state.Skipped, state.Warning = "", state.warningsExcept(notChecked(spec))
+		}
 		if corrected || !errors.Is(err, ErrNotFound) && !errors.Is(err, ErrPermission) {
 			state.Removed = slices.DeleteFunc(slices.Clone(state.Removed), func(key string) bool { return key == spec.key() })
 		}
@@ -68,10 +72,15 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 		state, done, err = c.removeNext(ctx, spec, state, options == nil)
 	}
 	if err == nil && state.removed(spec) && !slices.Contains(state.Removed, spec.key()) && spec.EndpointID.Validate() == nil {
-		state.warn("private endpoint " + spec.EndpointID.String() + " was not checked, because the spec has no cluster. Delete the endpoint if it exists and is not needed")
-		state.Removed, state.Result.Message = append(slices.Clip(state.Removed), spec.key()), state.Warning
+		state.warn(notChecked(spec))
+		state.Removed, state.Skipped, state.Result.Message = append(slices.Clip(state.Removed), spec.key()), spec.key(), state.Warning
 	}
 	return state.stabilize(last).result(), err
+}
+
+// notChecked returns the warning about the endpoint of a spec that has no cluster.
+func notChecked(spec Spec) string {
+	return "private endpoint " + spec.EndpointID.String() + " was not checked, because the spec has no cluster. Delete the endpoint if it exists and is not needed"
 }
 
 // removalState is the part of a reconcileState that says what to delete.
@@ -87,6 +96,8 @@ type removalState struct {
 	Warning string   `json:",omitempty"`
 	// RemovedFrom is the node group from which the spec's endpoint was deleted.
 	RemovedFrom NodeGroupID `json:",omitzero"`
+	// Skipped is the key in Removed whose endpoint was not checked, because the spec had no cluster.
+	Skipped string `json:",omitempty"`
 	// Moved is the spec's key if its endpoint was deleted at another node group. Only a registration
 	// can be left at the spec's node group, so a failure there is a warning.
 	Moved string `json:",omitempty"`
@@ -112,9 +123,14 @@ func (s *removalState) keepRegistration(id, endpoint string) {
 	s.warn("registration " + id + " was not deleted, because another private endpoint now has the ID " + endpoint + ". Delete the registration in TiDB Cloud unless that endpoint needs it")
 }
 
+// warningsExcept returns the warnings without one of them.
+func (s removalState) warningsExcept(text string) string {
+	return strings.Trim(strings.Replace(s.Warning+"; ", text+"; ", "", 1), "; ")
+}
+
 // withWarning adds the warnings to the error that ends a removal.
 func (s removalState) withWarning(err error) error {
-	others := strings.Trim(strings.Replace(s.Warning+"; ", problem(err)+"; ", "", 1), "; ") // an earlier attempt may have warned of the same
+	others := s.warningsExcept(problem(err)) // an earlier attempt may have warned of the same
 	if others == "" {
 		return err
 	}

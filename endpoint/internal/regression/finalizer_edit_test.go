@@ -87,3 +87,24 @@ func TestFinalizerWithACorrectedClusterAfterARecordedEndpoint(t *testing.T) {
 		w.wantNothingSilentlyLeft(result, err)
 	})
 }
+
+// A finalizer deletes a recorded endpoint and skips the spec's endpoint, because the spec has no cluster.
+// Only a registration is left of that endpoint. A call with the corrected spec must delete it.
+func TestFinalizerDeletesTheRegistrationOnceTheSpecHasACluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		state, renamed := w.reconciled(w.Spec, ""), withAnotherName(w.Spec)
+		w.connect(renamed)
+		w.deleteInAzure(renamed.EndpointID)
+		time.Sleep(time.Hour)
+		incomplete := renamed
+		incomplete.NodeGroup = endpoint.NodeGroupID{}
+		result, err := w.finalized(incomplete, state)
+		check(t, err)
+		result, err = w.finalized(renamed, result.State)
+		if check(t, err); w.remains() != "" {
+			t.Errorf("the removal with the corrected spec leaves %s, and reports %q", w.remains(), result.Message)
+		}
+	})
+}
