@@ -48,7 +48,7 @@ func (f *fleet) remove(m *member) {
 	switch t := m.TakenBack; {
 	case owned.Group != "":
 		spec = owned.Spec
-	case t == nil:
+	case t == nil, t.Superseded && !t.Begun && !t.Saved:
 	case t.Spec.NodeGroup != spec.NodeGroup:
 		spec = t.Spec // that removal is still pending, and the later spec has created nothing
 	case !sameShape(t.Spec, spec):

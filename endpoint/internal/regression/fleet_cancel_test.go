@@ -225,3 +225,33 @@ func TestCanceledRemovalAfterOneStaleReadAndAnOutage(t *testing.T) {
 		}
 	})
 }
+
+// A member's first spec matches a neighbor's endpoint by mistake. Before any step, the member is removed,
+// the removal is canceled, the spec is corrected and the member is removed again. No read has matched
+// any spec, so Remove must use the current spec and spare the neighbor's endpoint.
+func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
+	t.Parallel()
+	for _, field := range []string{"cluster", "subnet"} {
+		for name, canceled := range map[string]bool{"canceled removal": true, "no earlier removal": false} {
+			bubble(t, field+", "+name, func(t *testing.T) {
+				w := newTestbed(t, simulator.Options{})
+				theirs, corrected := w.connect(w.Spec), w.Spec
+				if field == "cluster" {
+					corrected, _ = w.another(simulator.Cluster{})
+				} else {
+					corrected.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+				}
+				fleet := fleetOf(t, w.Spec)
+				if canceled {
+					fleet.Remove(w.Spec.ID())
+					check(t, fleet.Set(w.Spec))
+				}
+				check(t, fleet.Set(corrected))
+				fleet.Remove(corrected.ID())
+				if finishSaved(t, w.Client, fleet); !w.works(theirs) {
+					t.Error("Remove deleted a working endpoint that only the spec of a canceled removal describes")
+				}
+			})
+		}
+	}
+}
