@@ -51,6 +51,7 @@ func (r *fleetRun) planMembers(ctx context.Context) []planItem {
 		p := &items[i]
 		p.plan.Endpoint.ID, p.plan.Service.NodeGroup.Cluster = m.Spec.EndpointID, m.Spec.NodeGroup.Cluster
 		p.at, p.state, p.err = r.file.where(i), stateAt(p.plan.Service, p.plan.Endpoint), cmp.Or(m.Err, p.err)
+		r.noteCluster(m.Spec.NodeGroup.Cluster, p.plan.Service.ClusterState)
 		if len(p.plan.Actions) > 0 {
 			p.target = r.session.target(ctx, m.Spec, p.plan)
 		} else if p.err == nil {

@@ -166,8 +166,9 @@ func (r *fleetRun) confirm(ctx context.Context) error {
 // errNotPruned keeps an old endpoint working if the entry that replaces it has failed.
 var errNotPruned = errors.New("not deleted, because a listed endpoint could not be connected; fix that endpoint and run the command again")
 
-// delete deletes the targets, unless skip is set.
-func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblems) []deletionView {
+// delete deletes the targets, unless skip is set. guard runs after all other preparations, and can stop
+// the deletions. See [prune.Fleet.Delete].
+func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblems, guard func(checkTargets func()) error) []deletionView {
 	if !r.options.deletes() {
 		return nil
 	}
@@ -186,9 +187,15 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 			groups[group] = r.session.nodeGroupID(ctx, group)
 		}
 	}
-	r.session.progress.count(len(targets), "deleted")
+	start := func(checkTargets func()) (err error) {
+		if !skip {
+			err = guard(checkTargets)
+		}
+		r.session.progress.count(len(targets), "deleted")
+		return err
+	}
 	defer r.session.progress.total()
-	for i, err := range r.owner.Delete(ctx, targets, r.options.concurrency) {
+	for i, err := range r.owner.Delete(ctx, targets, r.options.concurrency, start) {
 		view := r.viewDeletion(targets[i], err)
 		view.Deleted = err == nil
 		views = append(views, view)

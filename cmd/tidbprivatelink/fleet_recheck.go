@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -25,21 +28,86 @@ func (r *fleetRun) waitForCurrentReads(ctx context.Context) {
 	_ = pipeline.Sleep(ctx, wait) // if the context has ended, every deletion is skipped with its error
 }
 
+// maxPasses bounds how often one check reads the members if every pass is delayed.
+const maxPasses = 3
+
 // recheck returns the errors of the members that are no longer connected, by index. Connecting accepts
 // a single read, which may be stale or hours old, and any member may replace an endpoint to be deleted.
-// If the context ends, recheck returns nil, because every deletion is then skipped.
-func (r *fleetRun) recheck(ctx context.Context) map[int]error {
-	_, entries := r.readable()
-	broken := r.unconnected(ctx, entries)
+// It calls beforeRepeat before every pass but the first. If the context ends, recheck returns nil,
+// because every deletion is then skipped.
+func (r *fleetRun) recheck(ctx context.Context, beforeRepeat func()) map[int]error {
+	broken := r.checkPromptly(ctx, beforeRepeat)
 	if len(broken) > 0 && ctx.Err() == nil { // a read can be older than a connection that this run has made
 		r.session.progress.say("confirm", "could not confirm that all listed endpoints are still connected; checking again in 2 minutes")
 		_ = pipeline.Sleep(ctx, r.session.real(confirmAfter))
-		broken = r.unconnected(ctx, entries) // any member may have broken during the wait
+		beforeRepeat()
+		broken = r.checkPromptly(ctx, beforeRepeat) // any member may have broken during the wait
 	}
 	if ctx.Err() != nil {
 		return nil
 	}
 	return broken
+}
+
+// checkPromptly repeats a delayed pass over the members, because its first reads are outdated when it
+// ends. Delays alone never fail the check, or a busy subscription could not be pruned.
+func (r *fleetRun) checkPromptly(ctx context.Context, beforeRepeat func()) map[int]error {
+	specs, entries := r.readable()
+	limit := passLimit(specs, r.options.concurrency)
+	for pass := 1; ; pass++ {
+		start := time.Now()
+		broken := r.unconnected(ctx, entries)
+		took := time.Since(start)
+		if len(broken) > 0 || took <= limit || ctx.Err() != nil {
+			return broken
+		}
+		deadline, ok := ctx.Deadline()
+		if pass == maxPasses || ok && time.Until(deadline) < took+r.session.real(confirmAfter) {
+			r.warnings = append(r.warnings, fmt.Sprintf("the last check of the listed endpoints took %s, so pruning may have missed an endpoint that broke in that time; to check the endpoints, run the command again with --dry-run", took.Round(time.Second)))
+			return nil
+		}
+		r.session.progress.say("confirm", "the check of the listed endpoints was delayed; checking again")
+		beforeRepeat()
+	}
+}
+
+// passLimit returns how long a pass may take at the clouds' ordinary rate limits. Azure allows 25 reads
+// per second, and TiDB Cloud 100 per minute. Each endpoint and each node group takes a few reads.
+// An accelerated simulator does not shorten the limit, because a busy machine would exceed it.
+func passLimit(specs []endpoint.Spec, concurrency int) time.Duration {
+	groups := map[endpoint.NodeGroupID]bool{}
+	for _, spec := range specs {
+		groups[spec.NodeGroup] = true
+	}
+	perEndpoint := 200 * time.Millisecond
+	if concurrency > 0 {
+		perEndpoint = max(perEndpoint, time.Second/time.Duration(concurrency))
+	}
+	return 30*time.Second + time.Duration(len(specs))*perEndpoint + time.Duration(len(groups))*3*time.Second
+}
+
+// noteCluster remembers a cluster that is being deleted. That is final, whatever a later read shows.
+func (r *fleetRun) noteCluster(id string, state tidbcloud.ClusterState) {
+	if state == tidbcloud.ClusterStateDeleting || state == tidbcloud.ClusterStateDeleted {
+		r.lostClusters[id] = state
+	}
+}
+
+// refreshClusters reads the clusters of the connected members again, because a cluster may have been
+// paused, resumed or deleted since the plan read it. errs are the members' results.
+func (r *fleetRun) refreshClusters(ctx context.Context, errs []error) {
+	s := r.session
+	for _, cluster := range slices.Concat(s.inDefaultProject, s.named, slices.Collect(maps.Values(s.described))) {
+		r.noteCluster(cluster.ClusterID, cluster.State)
+	}
+	if ctx.Err() == nil {
+		clear(s.described)
+	}
+	for i, m := range r.members {
+		if id := m.Spec.NodeGroup.Cluster; errs[i] == nil {
+			r.noteCluster(id, s.readCluster(ctx, id).State)
+		}
+	}
 }
 
 // unconnected reads the members with the given indexes once, and returns an error for each member
@@ -53,12 +121,13 @@ func (r *fleetRun) unconnected(ctx context.Context, entries []int) map[int]error
 	}
 	errs := map[int]error{}
 	for result := range r.session.client.PlanAll(ctx, specs, &endpoint.PlanAllOptions{Concurrency: r.options.concurrency}) {
-		if i, p := entries[result.Index], result.Plan; result.Err != nil {
+		i, p, cluster := entries[result.Index], result.Plan, result.Spec.NodeGroup.Cluster
+		if r.noteCluster(cluster, p.Service.ClusterState); result.Err != nil {
 			errs[i] = result.Err
-		} else if state := p.Service.ClusterState; state == tidbcloud.ClusterStateDeleting || state == tidbcloud.ClusterStateDeleted {
+		} else if state, lost := r.lostClusters[cluster]; lost {
 			errs[i] = &endpoint.Error{
 				Op: "check endpoint", Resource: p.Endpoint.ID.String(), Err: endpoint.ErrNotFound,
-				Found: "its cluster " + p.Service.NodeGroup.Cluster + " is " + string(state), Remedy: "use another cluster for the entry, or remove the entry",
+				Found: "its cluster " + cluster + " is " + string(state), Remedy: "use another cluster for the entry, or remove the entry",
 			}
 		} else if len(p.Actions) > 0 {
 			errs[i] = &endpoint.Error{

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // The replacement breaks just before the run, and the first reads still show it as Active.
@@ -162,6 +166,123 @@ func TestPruningKeepsTheOldEndpointIfTheNewClusterIsDeletedAfterThePlan(t *testi
 		})
 		d, err := f.another().planFleet(shop("a", entry)).apply(t.Context())
 		if len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
+			t.Errorf("got %v and %q, want a failure that keeps the old endpoint", err, d.rows)
+		}
+	})
+}
+
+// Azure throttles the reads of one endpoint for three minutes, just when pruning checks the listed
+// endpoints. The replacement breaks early in that delay, long before any deletion is requested.
+// Pruning must keep the old endpoint and fail.
+func TestPruningKeepsTheOldEndpointIfItsReplacementBreaksDuringASlowCheck(t *testing.T) {
+	for _, throttled := range []string{"other", "old"} {
+		for way, breakIt := range map[string]func(f *fixture, cluster string){
+			"rejected": func(f *fixture, _ string) { f.check(f.sim.RejectConnection(f.onlyID("new").String(), "by mistake")) },
+			"cluster deleted": func(f *fixture, cluster string) {
+				_, err := f.s.tidb.BeginDeleteCluster(f.t.Context(), cluster, nil)
+				f.check(err)
+			},
+		} {
+			t.Run(throttled+"/"+way, func(t *testing.T) {
+				withFixture(t, func(t *testing.T, f *fixture) {
+					second := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+					entry := "new\n  cluster: '" + second + "'"
+					f.applyFleet(shop("old", entry, "other"))
+					time.Sleep(time.Hour)
+					time.AfterFunc(110*time.Second, func() {
+						f.check(f.sim.InjectFault(simulator.Fault{
+							Method: http.MethodGet, Path: "privateEndpoints/" + throttled, Kind: simulator.FaultKindRefuse, Status: http.StatusTooManyRequests, RetryAfter: time.Minute, Times: 3,
+						}))
+					})
+					time.AfterFunc(130*time.Second, func() { breakIt(f, second) })
+					d, err := f.another().planFleet(shop(entry, "other")).apply(t.Context())
+					if len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
+						t.Errorf("got %v, rows %q and warnings %q, want a failure that keeps the old endpoint", err, d.rows, d.warnings)
+					}
+				})
+			})
+		}
+	}
+}
+
+// Every read of a listed endpoint is slow. Pruning must finish with a warning, even with a short timeout.
+func TestPruningContinuesIfEveryCheckIsDelayed(t *testing.T) {
+	for timeout, passes := range map[time.Duration]int{time.Hour: maxPasses, 5 * time.Minute: 1} {
+		t.Run(timeout.String(), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("old", "new"))
+				time.Sleep(time.Hour)
+				start, delayed := time.Now(), 0
+				f = f.through(func(req *http.Request) {
+					if time.Since(start) >= confirmAfter && strings.HasSuffix(req.URL.Path, "/privateEndpoints/new") {
+						delayed++
+						time.Sleep(50 * time.Second)
+					}
+				})
+				ctx, cancel := context.WithTimeout(t.Context(), timeout+20*time.Second)
+				defer cancel()
+				d, err := f.planFleet(shop("new")).apply(ctx)
+				if f.check(err); delayed != passes || len(d.warnings) != 1 || !strings.Contains(d.warnings[0], "the last check") {
+					t.Errorf("got %d passes and warnings %q, want %d passes and a warning about the delay", delayed, d.warnings, passes)
+				}
+			})
+		})
+	}
+}
+
+// through returns another session, which calls before ahead of every request.
+func (f *fixture) through(before func(*http.Request)) *fixture {
+	m, _, _ := machineFor(nil, "")
+	a := &app{machine: m, quiet: true}
+	p := worldParts(f.sim, a.clock, nil)
+	p.options.Transport = hookedTransport{f.sim, before}
+	s, err := a.connectTo(p)
+	f.check(err)
+	return &fixture{t: f.t, sim: f.sim, s: s}
+}
+
+type hookedTransport struct {
+	sim    *simulator.Simulator
+	before func(*http.Request)
+}
+
+func (h hookedTransport) Do(req *http.Request) (*http.Response, error) {
+	h.before(req)
+	return h.sim.Do(req)
+}
+
+// The rate limit makes the pass over a large fleet slow, which is no reason to repeat it.
+func TestPruningChecksALargeFleetOnce(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "large", AddressPrefix: "10.9.0.0/16"})
+		var entries []string
+		for i := range 200 {
+			entries = append(entries, fmt.Sprintf("e%d\n  subnet: %s", i, subnet))
+		}
+		f.applyFleet(shop(append(entries, "old")...))
+		time.Sleep(time.Hour)
+		var reads atomic.Int32
+		start := time.Now()
+		f = f.through(func(req *http.Request) {
+			if time.Since(start) >= confirmAfter && strings.Contains(req.URL.Path, "/privateEndpoints/e") {
+				time.Sleep(3 * time.Second) // 16 at a time, so the pass takes about 40 seconds
+				reads.Add(1)
+			}
+		})
+		d, err := f.planFleet(shop(entries...)).apply(t.Context())
+		if f.check(err); len(d.warnings) > 0 || int(reads.Load()) >= 2*len(entries) {
+			t.Errorf("got %d reads and warnings %q, want one pass and no warning", reads.Load(), d.warnings)
+		}
+	})
+}
+
+// An earlier read has shown the cluster as DELETING, and the later reads are stale.
+func TestPruningRemembersThatAClusterIsBeingDeleted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("old", "new"))
+		r, id := f.planFleet(shop("new")), f.s.defaults.cluster
+		f.s.described[id] = tidbcloud.Cluster{ClusterID: id, State: tidbcloud.ClusterStateDeleting}
+		if d, err := r.apply(t.Context()); len(f.inAzure("old")) == 0 || exitOf(err) != exitFailed {
 			t.Errorf("got %v and %q, want a failure that keeps the old endpoint", err, d.rows)
 		}
 	})

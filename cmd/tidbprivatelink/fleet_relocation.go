@@ -3,6 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -15,7 +18,7 @@ import (
 // group. Applying them would create each endpoint again, and pruning would delete the original.
 func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) error {
 	var problems entryProblems
-	groups := map[string]groupListing{}
+	groups, unchecked := map[string]groupListing{}, map[string][]string{}
 	for i, spec := range specs {
 		group := spec.SubnetID.ResourceGroupName
 		if r.statesGroup(i) || strings.EqualFold(spec.EndpointID.ResourceGroupName, group) {
@@ -30,13 +33,19 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 		if groups[key].denied {
 			existing, err = r.session.completed(ctx, id, existing, false)
 		}
-		if err != nil && !errors.Is(err, endpoint.ErrPermission) { // the role need not cover endpoints in the subnet's group
+		if errors.Is(err, endpoint.ErrPermission) { // the role need not cover endpoints in the subnet's group
+			unchecked[group] = append(unchecked[group], id.Name)
+		} else if err != nil {
 			return err
 		}
 		if ownertag.Owns(r.file.Name, existing.Tags) {
 			problems.add(r.file.where(i), misused(`the fleet owns this endpoint in resource group %s, but your profile selects resource group %s, so nothing was changed; to keep the endpoint, set "resourceGroup: %[1]s" in the entry or in "defaults"`,
 				group, spec.EndpointID.ResourceGroupName))
 		}
+	}
+	for _, group := range slices.Sorted(maps.Keys(unchecked)) {
+		r.warn(unchecked[group], fmt.Sprintf("could not check whether the fleet already owns such an endpoint in the subnet's resource group %s, because Azure denied the read, so the endpoint in your profile's resource group may be a duplicate", group),
+			`to select a group, set "resourceGroup" in the file or pass --resource-group`)
 	}
 	return problems.usageError()
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -258,5 +259,32 @@ func TestDeleteRejectsAnEmptyClusterThatSelectsAnotherCluster(t *testing.T) {
 		}
 		f.fleet(exitFailed, file("prod", ""), "--delete --yes") // it keeps the other cluster's endpoint
 		f.wantEndpoints("staging")
+	})
+}
+
+// A fleet owns an endpoint in its subnet's resource group. Somebody whose profile selects another group
+// applies the same file, but their role cannot read the first endpoint.
+func TestFleetWarnsIfItCannotCheckTheSubnetsGroup(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "defaults: {subnet: " + f.s.defaults.subnet + "}\n" + shop("orders")
+		f.sim.AddResourceGroup("sandbox", "eastus2")
+		f.s.defaults.resourceGroup = ""
+		f.applyWithoutPruning(file)
+		for _, path := range []string{"privateEndpoints", "privateEndpoints/*"} {
+			f.check(f.sim.InjectFault(simulator.Fault{
+				Path: "resourceGroups/" + worldGroup + "/providers/Microsoft.Network/" + path,
+				Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1,
+			}))
+		}
+		f = f.another()
+		f.s.defaults.resourceGroup = "sandbox"
+		parsed, err := parseFleet(strings.NewReader(file))
+		f.check(err)
+		r, err := (&app{}).newFleetRun(t.Context(), f.s, parsed, fleetOptions{})
+		f.check(err)
+		d, err := r.apply(t.Context())
+		if f.check(err); len(d.warnings) != 1 || !strings.HasPrefix(d.warnings[0], "orders: could not check") {
+			t.Errorf("got warnings %q, want one about the check", d.warnings)
+		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/prune"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // fleetRun is one run of the fleet command.
@@ -28,6 +29,8 @@ type fleetRun struct {
 	deletions prune.Plan
 	warnings  []string
 	shown     int // the number of warnings that confirm has printed
+
+	lostClusters map[string]tidbcloud.ClusterState // those that any read has shown as DELETING or DELETED
 }
 
 // newFleetRun reads which endpoints the fleet owns. It changes nothing.
@@ -40,6 +43,7 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		return nil, err
 	}
 	r := &fleetRun{app: a, session: s, file: file, options: o, started: time.Now(), owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
+	r.lostClusters = map[string]tidbcloud.ClusterState{}
 	switch {
 	case o.delete:
 	case file.Name == "" && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }):
@@ -109,17 +113,22 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 	d, rows := &document{cluster: r.cluster()}, [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
 	view := fleetView{Endpoints: []memberView{}}
 	snapshots, errs := r.connect(ctx, &problems)
-	if r.deletions.Deletions() > 0 && cmp.Or(errs...) == nil {
+	deletes := r.deletions.Deletions() > 0 && cmp.Or(errs...) == nil
+	if deletes {
 		r.waitForCurrentReads(ctx)
-		broken := r.recheck(ctx)
+	}
+	r.refreshClusters(ctx, errs)
+	view.Deletions = r.delete(ctx, !deletes, &problems, func(checkTargets func()) error {
+		broken := r.recheck(ctx, checkTargets)
 		for _, i := range slices.Sorted(maps.Keys(broken)) {
 			snapshots[i], errs[i] = endpoint.EndpointSnapshot{ID: snapshots[i].ID}, broken[i]
 			r.report(r.file.where(i), errs[i], &problems)
 		}
-	}
-	if ctx.Err() == nil {
-		clear(r.session.described) // a cluster may have been paused or resumed since the plan read it
-	}
+		if len(broken) > 0 {
+			return errNotPruned
+		}
+		return nil
+	})
 	unconnected, byOutage := 0, map[string][]string{}
 	for i, snapshot := range snapshots {
 		service := endpoint.ServiceSnapshot{NodeGroup: r.members[i].Spec.NodeGroup}
@@ -146,7 +155,6 @@ func (r *fleetRun) apply(ctx context.Context) (*document, error) {
 		summary = append(summary, fmt.Sprintf("failed to connect %d of %d endpoints", unconnected, len(snapshots)))
 	}
 	undeleted := 0
-	view.Deletions = r.delete(ctx, unconnected > 0, &problems)
 	for _, deletion := range view.Deletions {
 		status := "Deleted"
 		if !deletion.Deleted {

@@ -3,8 +3,8 @@ package prune
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -20,11 +20,30 @@ const batchSize = 50
 // Delete deletes the targets of a plan from both clouds, and yields the index and result of every
 // target. A target that has an error is skipped. If the context ends, the error of a deletion that was
 // in progress says what may remain. Concurrency limits the requests to each cloud; 0 is the default.
-func (f Fleet) Delete(ctx context.Context, targets []Target, concurrency int) iter.Seq2[int, error] {
+//
+// A guard runs once, as the last step before the first batch. Its error becomes the error of every
+// target that has none. A guard that waits must call checkTargets to refresh the checks of that batch.
+func (f Fleet) Delete(ctx context.Context, targets []Target, concurrency int, guards ...func(checkTargets func()) error) iter.Seq2[int, error] {
 	return func(yield func(int, error) bool) {
-		next := 0
-		for batch := range slices.Chunk(targets, batchSize) {
-			for _, err := range f.deleteBatch(ctx, batch, concurrency) {
+		for next := 0; next < len(targets); {
+			batch := firstBatch(targets[next:])
+			errs := make([]error, len(batch))
+			checkTargets := func() { f.checkTargets(ctx, batch, errs) }
+			checkTargets()
+			if next == 0 {
+				for _, guard := range guards {
+					if err := guard(checkTargets); err != nil {
+						for i, target := range targets {
+							if !yield(i, cmp.Or(target.Err, err)) {
+								break
+							}
+						}
+						return
+					}
+				}
+			}
+			f.deleteBatch(ctx, batch, errs, concurrency)
+			for _, err := range errs {
 				if !yield(next, err) {
 					return
 				}
@@ -34,11 +53,26 @@ func (f Fleet) Delete(ctx context.Context, targets []Target, concurrency int) it
 	}
 }
 
-func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int) []error {
+// firstBatch does not count skipped targets, so that the first batch contains the first deletion.
+func firstBatch(targets []Target) []Target {
+	deletions := 0
+	for i, target := range targets {
+		if target.Err != nil {
+			continue
+		}
+		if deletions++; deletions > batchSize {
+			return targets[:i]
+		}
+	}
+	return targets
+}
+
+// deleteBatch deletes the targets that have no error in errs, and stores their results there.
+func (f Fleet) deleteBatch(ctx context.Context, batch []Target, errs []error, concurrency int) {
 	var removal endpoint.Fleet
-	errs, index := make([]error, len(batch)), map[string]int{}
+	index := map[string]int{}
 	for i, target := range batch {
-		if errs[i] = f.checkTarget(ctx, target); errs[i] != nil {
+		if errs[i] = cmp.Or(errs[i], ctx.Err()); errs[i] != nil {
 			continue
 		}
 		if errs[i] = removal.Set(target.Spec); errs[i] == nil {
@@ -56,15 +90,18 @@ func (f Fleet) deleteBatch(ctx context.Context, batch []Target, concurrency int)
 			}, "delete the endpoint again[ with {Client.Disconnect}]")
 		}
 	}
-	return errs
 }
 
-// checkTarget returns the reason to skip a target, if any.
-func (f Fleet) checkTarget(ctx context.Context, target Target) error {
-	if err := cmp.Or(target.Err, ctx.Err()); err != nil {
-		return err
+// checkTargets stores the reason to skip each target, if any, in errs.
+func (f Fleet) checkTargets(ctx context.Context, batch []Target, errs []error) {
+	for i, target := range batch {
+		if errors.Is(errs[i], endpoint.ErrMismatch) { // a stale read can show the old endpoint again
+			continue
+		}
+		if errs[i] = cmp.Or(target.Err, ctx.Err()); errs[i] == nil {
+			errs[i] = target.instance.CheckNotRecreated(ctx, f.Azure)
+		}
 	}
-	return target.instance.CheckNotRecreated(ctx, f.Azure)
 }
 
 // finish steps a fleet until no member has work left.
