@@ -33,15 +33,15 @@ const maxPasses = 3
 
 // recheck returns the errors of the members that are no longer connected, by index. Connecting accepts
 // a single read, which may be stale or hours old, and any member may replace an endpoint to be deleted.
-// It calls beforeRepeat before every pass but the first. If the context ends, recheck returns nil,
+// It calls checkTargets after every wait and every delayed pass. If the context ends, recheck returns nil,
 // because every deletion is then skipped.
-func (r *fleetRun) recheck(ctx context.Context, beforeRepeat func()) map[int]error {
-	broken := r.checkPromptly(ctx, beforeRepeat)
+func (r *fleetRun) recheck(ctx context.Context, checkTargets func()) map[int]error {
+	broken := r.checkPromptly(ctx, checkTargets)
 	if len(broken) > 0 && ctx.Err() == nil { // a read can be older than a connection that this run has made
 		r.session.progress.say("confirm", "could not confirm that all listed endpoints are still connected; checking again in 2 minutes")
 		_ = pipeline.Sleep(ctx, r.session.real(confirmAfter))
-		beforeRepeat()
-		broken = r.checkPromptly(ctx, beforeRepeat) // any member may have broken during the wait
+		checkTargets()
+		broken = r.checkPromptly(ctx, checkTargets) // any member may have broken during the wait
 	}
 	if ctx.Err() != nil {
 		return nil
@@ -51,7 +51,7 @@ func (r *fleetRun) recheck(ctx context.Context, beforeRepeat func()) map[int]err
 
 // checkPromptly repeats a delayed pass over the members, because its first reads are outdated when it
 // ends. Delays alone never fail the check, or a busy subscription could not be pruned.
-func (r *fleetRun) checkPromptly(ctx context.Context, beforeRepeat func()) map[int]error {
+func (r *fleetRun) checkPromptly(ctx context.Context, checkTargets func()) map[int]error {
 	specs, entries := r.readable()
 	limit := passLimit(specs, r.options.concurrency)
 	for pass := 1; ; pass++ {
@@ -64,10 +64,11 @@ func (r *fleetRun) checkPromptly(ctx context.Context, beforeRepeat func()) map[i
 		deadline, ok := ctx.Deadline()
 		if pass == maxPasses || ok && time.Until(deadline) < took+r.session.real(confirmAfter) {
 			r.warnings = append(r.warnings, fmt.Sprintf("the last check of the listed endpoints took %s, so pruning may have missed an endpoint that broke in that time; to check the endpoints, run the command again with --dry-run", took.Round(time.Second)))
+			checkTargets()
 			return nil
 		}
 		r.session.progress.say("confirm", "the check of the listed endpoints was delayed; checking again")
-		beforeRepeat()
+		checkTargets()
 	}
 }
 

@@ -21,25 +21,23 @@ const batchSize = 50
 // target. A target that has an error is skipped. If the context ends, the error of a deletion that was
 // in progress says what may remain. Concurrency limits the requests to each cloud; 0 is the default.
 //
-// A guard runs once, as the last step before the first batch. Its error becomes the error of every
-// target that has none. A guard that waits must call checkTargets to refresh the checks of that batch.
-func (f Fleet) Delete(ctx context.Context, targets []Target, concurrency int, guards ...func(checkTargets func()) error) iter.Seq2[int, error] {
+// Unless guard is nil, it runs once, as the last step before the first batch. Its error becomes the error
+// of every target that has none. A guard that waits must call checkTargets to refresh the checks of that batch.
+func (f Fleet) Delete(ctx context.Context, targets []Target, concurrency int, guard func(checkTargets func()) error) iter.Seq2[int, error] {
 	return func(yield func(int, error) bool) {
 		for next := 0; next < len(targets); {
 			batch := firstBatch(targets[next:])
 			errs := make([]error, len(batch))
 			checkTargets := func() { f.checkTargets(ctx, batch, errs) }
 			checkTargets()
-			if next == 0 {
-				for _, guard := range guards {
-					if err := guard(checkTargets); err != nil {
-						for i, target := range targets {
-							if !yield(i, cmp.Or(target.Err, err)) {
-								break
-							}
+			if next == 0 && guard != nil {
+				if err := guard(checkTargets); err != nil {
+					for i, target := range targets {
+						if !yield(i, cmp.Or(target.Err, err)) {
+							break
 						}
-						return
 					}
+					return
 				}
 			}
 			f.deleteBatch(ctx, batch, errs, concurrency)

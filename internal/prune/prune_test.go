@@ -70,7 +70,7 @@ func (f fixture) plan(scope prune.Scope) prune.Plan {
 // pruneTo prunes the fleet, and checks that only the endpoint "kept" remains in both clouds.
 func (f fixture) pruneTo(scope prune.Scope) {
 	f.Helper()
-	for _, err := range f.fleet.Delete(f.Context(), f.plan(scope).Targets, 0) {
+	for _, err := range f.fleet.Delete(f.Context(), f.plan(scope).Targets, 0, nil) {
 		f.check(err)
 	}
 	now := f.Simulator.Snapshot()
@@ -181,7 +181,7 @@ func TestEndpointThatChangesHandsAfterThePlan(t *testing.T) {
 		f.check(err)
 		f.check(f.Client.Disconnect(f.Context(), recreated, nil))
 		f.connect(recreated) // a later revision of the file lists it again
-		for i, err := range f.fleet.Delete(f.Context(), targets, 0) {
+		for i, err := range f.fleet.Delete(f.Context(), targets, 0, nil) {
 			if !errors.Is(err, endpoint.ErrMismatch) {
 				f.Errorf("%s: got %v, want ErrMismatch", targets[i].Spec.EndpointID.Name, err)
 			}

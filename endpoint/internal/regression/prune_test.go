@@ -47,7 +47,7 @@ func (w testbed) pruneFile(scope prune.Scope) (warned bool) {
 	fleet := w.shop()
 	plan, err := fleet.Plan(w.t.Context(), scope)
 	check(w.t, err)
-	for _, err := range fleet.Delete(w.t.Context(), plan.Targets, 0) {
+	for _, err := range fleet.Delete(w.t.Context(), plan.Targets, 0, nil) {
 		check(w.t, err)
 	}
 	return len(plan.Adopted)+len(plan.Missing)+len(plan.Orphans)+len(plan.Unsearched) > 0
@@ -103,7 +103,7 @@ func TestPruningSparesAnEndpointThatWasHandedOver(t *testing.T) {
 				}))
 				time.AfterFunc(10*time.Second, func() { w.handOver(given.ID) })
 			}
-			for _, err := range fleet.Delete(t.Context(), plan.Targets, 0) {
+			for _, err := range fleet.Delete(t.Context(), plan.Targets, 0, nil) {
 				if !errors.Is(err, endpoint.ErrMismatch) || !w.works(given) {
 					t.Errorf("the deletion returns %v, and the other fleet's endpoint works: %t", err, w.works(given))
 				}
