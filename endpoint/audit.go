@@ -63,7 +63,8 @@ func (c *Client) maxVerdictAge() time.Duration {
 //
 // Audit lists each subscription in full and sends TiDB Cloud one request for each
 // cluster, two for each of its node groups, one to list the projects and one for each project, or more
-// where a list has several pages. The second look reads a node group's cluster, service and list again.
+// where a list has several pages. The second look reads a node group's cluster, service and list again,
+// or each project's list for an endpoint of an unknown cluster.
 //
 // A part of the scope that cannot be read is left out, with every conclusion that needs it, and
 // is named by an error that comes with the audit of the rest. The audit is nil only

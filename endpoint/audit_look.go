@@ -18,14 +18,14 @@ import (
 type auditing struct {
 	client *Client
 
-	groups         map[NodeGroupID]ServiceSnapshot // the services of those that were listed in full
-	services       map[string]ServiceSnapshot      // by resource ID or alias in lower case
-	providers      map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
-	subscriptions  []string                        // those that were listed in full, in lower case
-	projects       map[string]bool                 // visible to the API key; "" if unknown
-	connections    byEndpoint
-	relisted       map[NodeGroupID]connectionList // for the second reads
-	rereadServices cache                          // the second read of each endpoint service
+	groups        map[NodeGroupID]ServiceSnapshot // the services of those that were listed in full
+	services      map[string]ServiceSnapshot      // by resource ID or alias in lower case
+	providers     map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
+	subscriptions []string                        // those that were listed in full, in lower case
+	projects      map[string]bool                 // visible to the API key; "" if unknown
+	connections   byEndpoint
+	relisted      map[NodeGroupID]connectionList // for the second reads
+	rereads       cache                          // the second read of each endpoint service and project
 	// unlisted means that a failed request may hide the registrations of an unknown service.
 	unlisted bool
 
@@ -282,7 +282,7 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 			}
 			// The service of a cluster outside the scope is unknown, so its registration may be a leftover.
 			broken := c.Status == StatusFailed || EndpointSnapshot{PrivateIPAddress: endpoint.PrivateIPAddress, Connection: c}.addressesDiffer()
-			return a.inScope(c) || broken && connection.Status == privatelink.ConnectionStatusApproved
+			return a.groups[c.NodeGroup].identified() || broken && connection.Status == privatelink.ConnectionStatusApproved
 		}))
 		if !known && a.unlisted && here.ID == "" {
 			continue
@@ -299,7 +299,7 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
 	if group := first.service.NodeGroup; group != (NodeGroupID{}) && (first.reusedFor != "" || first.inAzure()) {
 		// These conclusions also depend on the service's resource ID.
-		service, err := cached(&a.rereadServices, group, func() (*EndpointService, error) { return a.client.findService(ctx, group) })
+		service, err := cached(&a.rereads, group, func() (*EndpointService, error) { return a.client.findService(ctx, group) })
 		if err != nil {
 			return first, err
 		}
@@ -323,10 +323,29 @@ func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
 			return audited{}, list.err
 		}
 		connection = best(list.connections[strings.ToLower(first.id)])
+	} else if err := a.requireNoNewRegistration(ctx, strings.ToLower(first.id)); err != nil {
+		return audited{}, err
 	}
 	second := pairUp(azure, first.service, connection)
 	second.id = first.id
 	return second, nil
+}
+
+// requireNoNewRegistration returns an error if a second list of the projects shows a registration of
+// an endpoint that the first list omitted.
+func (a *auditing) requireNoNewRegistration(ctx context.Context, key string) error {
+	for _, project := range slices.Sorted(maps.Keys(a.projects)) {
+		listed, err := a.client.listProject(ctx, &a.rereads, project)
+		if err != nil && !errors.Is(err, ErrPermission) {
+			return err
+		}
+		for _, c := range listed[key] {
+			if c.Status.registered() && !slices.ContainsFunc(a.connections[key], func(first Connection) bool { return first.ID == c.ID }) {
+				return errors.New("the endpoint has registration " + c.ID + " with " + c.NodeGroup.String() + ", which the first read did not show")
+			}
+		}
+	}
+	return nil
 }
 
 // maxListAge is how long the second reads of several endpoints share one list of connections.

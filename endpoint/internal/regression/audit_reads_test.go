@@ -318,3 +318,49 @@ func (w testbed) wantActiveAndNotSafeToDelete(audit *endpoint.Audit, spec endpoi
 		}
 	}
 }
+
+// A rejected endpoint is registered with a cluster that the API key can read. One response of TiDB Cloud hides that
+// from the audit, which must not advise deleting the endpoint in Azure alone, because its registration would remain.
+func TestAuditRereadsTheRegistrationOfADeadEndpointWithoutACluster(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"one empty list", "one denied list", "one service without an ID"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			other, _ := w.another(simulator.Cluster{})
+			registration := w.connect(w.Spec).Connection.ID
+			check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{other.NodeGroup.Cluster}}
+			if name == "one service without an ID" {
+				scope.ClusterIDs = append(scope.ClusterIDs, w.Spec.NodeGroup.Cluster)
+			}
+			wrong := false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				listsAll := strings.Contains(r.URL.Path, "/clusters/-/")
+				readsService := strings.Contains(r.URL.Path, w.Spec.NodeGroup.Cluster) && strings.HasSuffix(r.URL.Path, "/privateLinkService")
+				switch {
+				case wrong || r.Header.Get("Authorization") == "":
+				case name == "one empty list" && listsAll:
+					wrong = true
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[],"totalSize":0}`)
+				case name == "one denied list" && listsAll:
+					wrong = true
+					return answer(r, http.StatusForbidden, `{"code":403,"message":"permission denied"}`)
+				case name == "one service without an ID" && readsService:
+					wrong = true
+					return answer(r, http.StatusOK, `{"state":"CREATING","regionId":"azure-eastus2"}`)
+				}
+				return w.Simulator.Do(r)
+			})
+			audit, err := client.Audit(t.Context(), scope, nil)
+			if check(t, err); !wrong || w.stateOf(registration) == "" {
+				t.Fatal("no response was wrong, or the registration is gone")
+			}
+			for _, f := range audit.Findings {
+				if len(f.SafeToDelete) > 0 && f.Connection.ID != registration {
+					t.Errorf("%s, safe to delete in %v, without a cluster or its registration: %s", f.Kind, f.SafeToDelete, f.Remedy)
+				}
+			}
+		})
+	}
+}
