@@ -19,33 +19,42 @@ func (r *run) findElsewhere(ctx context.Context) error {
 	mistyped := r.goal.removes && r.ServiceGone && dead(e.ConnectionStatus) && !v.targets
 	// The registration here may be a leftover, and the alias may refer to a service with the same name.
 	ambiguous := aliasOf(e.ServiceID, now.service) && v.targets && (r.goal.removes || v.defect != defectNone)
-	if !mistyped && !ambiguous {
-		return nil
-	}
-	listed, err := r.listInAllProjects(ctx)
-	if err != nil {
-		return err
-	}
-	if mistyped {
+	switch {
+	case mistyped:
+		listed, err := r.listInAllProjects(ctx)
 		if other := best(listed); other.Status.registered() {
 			r.elsewhere = other
 		}
-		return nil
+		return err
+	case ambiguous:
+		var err error
+		r.elsewhere, err = r.findUnderAlias(ctx, e.ServiceID)
+		return err
+	}
+	return nil
+}
+
+// findUnderAlias returns the endpoint's registration with another node group whose service has the name in
+// an alias, or the zero value.
+func (r *run) findUnderAlias(ctx context.Context, alias string) (Connection, error) {
+	listed, err := r.listInAllProjects(ctx)
+	if err != nil {
+		return Connection{}, err
 	}
 	for _, other := range listed {
-		if !other.Status.registered() || other.NodeGroup.ID == now.service.NodeGroup.ID {
+		if !other.Status.registered() || other.NodeGroup.ID == r.service.Snapshot().NodeGroup.ID {
 			continue
 		}
 		service, err := r.client.findService(ctx, other.NodeGroup)
 		switch {
 		case errors.Is(err, ErrNotFound):
 		case err != nil:
-			return err
-		case aliasOf(e.ServiceID, service.Snapshot()):
-			r.elsewhere = other
+			return Connection{}, err
+		case aliasOf(alias, service.Snapshot()):
+			return other, nil
 		}
 	}
-	return nil
+	return Connection{}, nil
 }
 
 // listInAllProjects returns the endpoint's connections in every project that the API key can read.

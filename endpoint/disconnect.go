@@ -73,14 +73,15 @@ type UnregisterOptions struct {
 // registered, or if its connection in Azure is Pending or Approved. Once TiDB Cloud has accepted the
 // deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
-// Unregister deletes only a registration in this node group. If the endpoint connected to another service
-// and had no registration here when it was obtained or last refreshed, and it still has none, the error matches
-// [ErrMismatch]. Get the endpoint from the service of its own node group instead.
+// Unregister deletes only a registration in this node group. If there is none, and the private endpoint
+// connected to another service when it was obtained or last refreshed, the error matches [ErrMismatch], unless
+// this Endpoint has deleted a registration since. Get the endpoint from the service of its own node group instead.
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
 // [ErrMismatch]. See [Endpoint.Refresh]. However, a new endpoint in the same subnet can count as the same
 // endpoint. Do not call Unregister while somebody may be replacing the endpoint in that subnet, because
-// it can delete the replacement's registration.
+// it can delete the replacement's registration. A registration whose private endpoint is gone has no subnet,
+// so Unregister can delete it whoever created it.
 func (e *Endpoint) Unregister(ctx context.Context, _ *UnregisterOptions) (err error) {
 	ctx, end := e.service.client.startSpan(ctx, "Endpoint.Unregister")
 	defer end(&err)

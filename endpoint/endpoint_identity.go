@@ -12,46 +12,51 @@ const opCheckEndpoint = "check endpoint"
 // identity is what the caller of an [Endpoint] has seen of it. The caller may keep the value for long,
 // and somebody else may reuse the name in that time.
 type identity struct {
-	subnet       privatelink.SubnetID // zero if Azure had no private endpoint
+	read         bool                 // a read has found the endpoint in at least one cloud
+	subnet       privatelink.SubnetID // zero if Azure had no private endpoint of this service
 	registration string
 	registered   bool // it was or may have been accepted, and no removal has finished since
-	// target is the service of a private endpoint that had no registration in this node group, and
-	// approved means that its connection was Approved nevertheless.
+	// target is the service that the private endpoint connected to, if this node group's service could not
+	// be confirmed as that service. It is "" once a call has found something to delete.
 	target   string
-	approved bool
+	approved bool // the connection to target was Approved
 	// active is the registration that the last complete read showed as ready. It is "" if the client had
 	// just deleted the endpoint, until repeated reads show that it still exists.
 	active string
 }
 
 // after returns the identity that a read shows. A read that found nothing leaves it unchanged.
-func (id identity) after(read EndpointSnapshot) identity {
+func (id identity) after(read EndpointSnapshot, service ServiceSnapshot) identity {
+	listed := read.Connection != Connection{}
 	if read.ProvisioningState != "" {
-		id.subnet, id.registration = cmp.Or(read.SubnetID, id.subnet), ""
-		id.target, id.approved = read.ServiceID, read.ConnectionStatus == privatelink.ConnectionStatusApproved
+		id.subnet, id.registration, id.target = cmp.Or(read.SubnetID, id.subnet), "", ""
+		if !targets(read.ServiceID, "", service, listed) {
+			id.target, id.approved = read.ServiceID, read.ConnectionStatus == privatelink.ConnectionStatusApproved
+		}
+		if service.identified() && !targets(read.ServiceID, "", service, true) {
+			id.subnet = privatelink.SubnetID{}
+		}
 	}
-	if !read.Connection.Status.Acceptable() {
-		id.target = ""
-	}
+	id.read = id.read || listed || read.ProvisioningState != ""
 	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()
 	return id
 }
 
-// onlyRegistration reports whether the caller has seen a registration, but never its private endpoint.
-func (id identity) onlyRegistration() bool {
-	return id.subnet == privatelink.SubnetID{} && id.registration != ""
-}
+// onlyRegistration reports whether the caller has never seen a private endpoint of this service, so that
+// at most a registration is the caller's.
+func (id identity) onlyRegistration() bool { return id.read && id.subnet == privatelink.SubnetID{} }
 
 // identify makes the last read the endpoint's identity. Unless adopt is set, it ignores what may be a
 // successor, which a concurrent call may have read.
 func (e *Endpoint) identify(adopt bool) {
+	service := e.service.Snapshot()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	unproven := e.known.onlyRegistration() && e.snapshot.ConnectionStatus != privatelink.ConnectionStatusApproved
 	if !adopt && (unproven || len(e.snapshot.fromSpec(Spec{SubnetID: e.known.subnet})) > 0) {
 		return
 	}
-	e.known = e.known.after(e.snapshot)
+	e.known = e.known.after(e.snapshot, service)
 	if e.known.active = ""; judge(Spec{}, ServiceSnapshot{}, e.snapshot, pairing{}).ready {
 		e.known.active = e.snapshot.Connection.ID
 	}
@@ -111,7 +116,7 @@ func (id identity) restrict(g goal) goal {
 		action, err := rules(spec, now)
 		own := e.Connection.ID == id.registration && id.registration != ""
 		// A PENDING registration may outlive its endpoint, so it does not justify a deletion in Azure.
-		accepting := e.Connection.Status == StatusPending || e.Connection.Status == StatusDiscovered && g.keeps
+		accepting := e.Connection.Status == StatusPending || e.Connection.Status == StatusDiscovered
 		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || accepting && !g.removes)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
 		switch {
@@ -122,8 +127,8 @@ func (id identity) restrict(g goal) goal {
 			return ActionNone, id.inOtherSubnet(e)
 		case g.removes && now.ServiceGone && now.service.identified() && !v.targets:
 			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+now.service.ResourceID)
-		case !inUse && id.onlyRegistration():
-			err := nameReused(e, "may have been created after registration "+id.registration+" lost its endpoint")
+		case !inUse && id.onlyRegistration() && (v.targets || len(v.ofService) == 0 || own):
+			err := nameReused(e, "did not connect to this service or was not found when the endpoint was obtained or last refreshed")
 			if own && g.removes {
 				err = withNote(err, "TiDB Cloud still has that registration")
 			}
@@ -136,7 +141,7 @@ func (id identity) restrict(g goal) goal {
 
 // atOtherService reports whether the caller's private endpoint may be registered with another node group.
 func (id identity) atOtherService(now situation) bool {
-	return id.target != "" && now.Begun == tried{} && !targets(id.target, "", now.service, !id.approved)
+	return id.target != "" && now.Begun == tried{} && now.Deleted == tried{} && !targets(id.target, "", now.service, !id.approved)
 }
 
 // otherService returns the error of a removal that cannot reach the endpoint's registration.

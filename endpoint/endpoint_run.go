@@ -26,6 +26,10 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	if err == nil {
 		err = run.finish(ctx)
 	}
+	changed := run.Begun != tried{} || run.Deleted != tried{}
+	if err == nil && !goal.keeps && !changed {
+		err = run.requireNoOtherRegistration(ctx, known)
+	}
 	if err != nil {
 		e.doubtIfDeleted(start)
 	}
@@ -33,11 +37,24 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		e.known.registered = err != nil && (e.known.registered || run.Unproven)
-		if run.Begun != (tried{}) {
-			e.known.target = "" // this node group had something to delete
+		if changed {
+			e.known.target = ""
 		}
 	}
 	return run, err
+}
+
+// requireNoOtherRegistration returns an error if the caller's endpoint connected by an alias that this
+// service never listed, and another service with the same name has its registration.
+func (r *run) requireNoOtherRegistration(ctx context.Context, known identity) error {
+	if !aliasOf(known.target, r.service.Snapshot()) {
+		return nil
+	}
+	other, err := r.findUnderAlias(ctx, known.target)
+	if err != nil || other.ID == "" {
+		return err
+	}
+	return withNote(known.otherService(r.situation()), "the endpoint is registered with "+other.NodeGroup.String())
 }
 
 // identifyService reads the service again if it had no resource ID to compare the endpoint with.

@@ -193,3 +193,65 @@ func TestAcceptOfAnEndpointThatOnlyTiDBCloudShowedAtFirst(t *testing.T) {
 		}
 	})
 }
+
+// An Endpoint is obtained for a leftover registration whose name belongs to another team's endpoint, in another subnet
+// and for another cluster. After the leftover has been unregistered, that team moves its endpoint to the first cluster.
+// The caller has never had an endpoint in that subnet, so a repeated removal must spare the working connection.
+func TestHandleOfALeftoverAdoptsNoSubnetFromAnotherCluster(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{"Unregister", "Delete"} {
+		bubble(t, method, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(time.Hour)
+			theirs, _ := w.another(simulator.Cluster{})
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+			w.connect(theirs)
+			ep := w.handle(w.Client)
+			check(t, ep.Unregister(t.Context(), nil))
+			check(t, w.process().Disconnect(t.Context(), theirs, nil))
+			time.Sleep(time.Hour)
+			theirs.NodeGroup = w.Spec.NodeGroup
+			seen := w.connect(theirs)
+			var err error
+			if method == "Delete" {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+			} else {
+				err = ep.Unregister(t.Context(), nil)
+			}
+			if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+				t.Errorf("the call returns %v, and has removed the other team's working connection", err)
+			}
+		})
+	}
+}
+
+// TiDB Cloud lists a DISCOVERED endpoint without an ID, and one read of Azure misses it. The endpoint is deleted, and
+// an hour later another team uses the name in another subnet. A removal on the first Endpoint must spare that connection.
+func TestHandleOfAnEntryWithoutAnIDSparesANeighbor(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{"Unregister", "Delete"} {
+		bubble(t, method, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Minute)
+			client := w.clientSeeing("", w.Simulator.Snapshot().Connections[0].ID)
+			w.missOnce(w.Spec)
+			ep, theirs := w.handle(client), w.Spec
+			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			time.Sleep(time.Hour)
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+			seen := w.connect(theirs)
+			var err error
+			if method == "Delete" {
+				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+			} else {
+				err = ep.Unregister(t.Context(), nil)
+			}
+			if wantNilOr(t, err, endpoint.ErrMismatch); !w.works(seen) {
+				t.Errorf("the call returns %v, and has removed the working connection of another subnet", err)
+			}
+		})
+	}
+}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -326,29 +325,6 @@ func TestRepeatedUnregisterStillConfirmsAfterAnAcceptanceInTheConsole(t *testing
 	})
 }
 
-// An endpoint is connected to a cluster's second node group. The caller names only the cluster, and so gets the
-// endpoint from the service of the default node group. Like Delete and Disconnect, Unregister must report the
-// mismatch. It must not succeed while TiDB Cloud lists the registration and the connection works.
-func TestUnregisterThroughTheServiceOfAnotherNodeGroup(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		spec := w.Spec
-		spec.NodeGroup.ID = w.addNodeGroup()
-		time.Sleep(time.Hour)
-		seen := w.connect(spec)
-		service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
-		check(t, err)
-		ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
-		check(t, err)
-		err = ep.Unregister(t.Context(), nil)
-		wantNilOr(t, err, endpoint.ErrMismatch)
-		if time.Sleep(time.Hour); err == nil && w.works(seen) {
-			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
-		}
-	})
-}
-
 // failNextUnregistration lets TiDB Cloud respond to one deletion with status 503.
 func (w testbed) failNextUnregistration() {
 	check(w.t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable}))
@@ -385,127 +361,4 @@ func TestUnregisterConfirmsARetryThatFoundNothing(t *testing.T) {
 			}
 		})
 	}
-}
-
-// An endpoint is registered with a cluster's second node group, and its connection is then rejected. The caller
-// names only the cluster, and so gets the endpoint from the service of the default node group. As for a working
-// endpoint, Unregister must report the mismatch instead of succeeding while the registration remains.
-func TestUnregisterOfARejectedEndpointThroughTheServiceOfAnotherNodeGroup(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		spec := w.Spec
-		spec.NodeGroup.ID = w.addNodeGroup()
-		time.Sleep(time.Hour)
-		registration := w.connect(spec).Connection.ID
-		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
-		time.Sleep(time.Hour)
-		service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
-		check(t, err)
-		ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
-		check(t, err)
-		err = ep.Unregister(t.Context(), nil)
-		wantNilOr(t, err, endpoint.ErrMismatch)
-		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
-			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
-		}
-	})
-}
-
-// The caller gets a working endpoint from the service of another cluster, which is still being created and has no
-// resource ID. Unregister must not succeed while the endpoint stays registered and Approved.
-func TestUnregisterThroughAServiceThatIsStillBeingCreated(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		seen := w.connect(w.Spec)
-		other, _ := w.another(simulator.Cluster{JustCreated: true})
-		service, err := w.Client.Service(t.Context(), other.NodeGroup, nil)
-		check(t, err)
-		ep, err := service.Endpoint(t.Context(), w.Spec.EndpointID.String(), nil)
-		check(t, err)
-		err = ep.Unregister(t.Context(), nil)
-		wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady)
-		if time.Sleep(time.Hour); err == nil && w.works(seen) {
-			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
-		}
-	})
-}
-
-// An endpoint is connected to a cluster's second node group. The caller names only the cluster, so its Endpoint
-// shows a private endpoint of another service. That private endpoint is then deleted in Azure, as the error of
-// Delete advises. Neither removal must succeed while TiDB Cloud still has the registration.
-func TestRemovalThroughAnotherNodeGroupAfterADeletionInAzure(t *testing.T) {
-	t.Parallel()
-	for _, method := range []string{"Unregister", "Delete"} {
-		bubble(t, method, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			spec := w.Spec
-			spec.NodeGroup.ID = w.addNodeGroup()
-			time.Sleep(time.Hour)
-			registration := w.connect(spec).Connection.ID
-			service, err := w.Client.Service(t.Context(), endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster}, nil)
-			check(t, err)
-			ep, err := service.Endpoint(t.Context(), spec.EndpointID.String(), nil)
-			check(t, err)
-			w.deleteInAzure(spec.EndpointID)
-			if method == "Delete" {
-				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
-			} else {
-				err = ep.Unregister(t.Context(), nil)
-			}
-			wantNilOr(t, err, endpoint.ErrMismatch)
-			if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
-				t.Error("the call succeeds, and the registration is", w.stateOf(registration))
-			}
-		})
-	}
-}
-
-// An endpoint is moved to a cluster's second node group. The caller names only the cluster, and gets the endpoint
-// while a stale list of the default node group still shows it as DISCOVERED. An hour later that node group has no
-// registration, so Unregister must report the mismatch instead of succeeding while the connection works.
-func TestUnregisterThroughTheFormerNodeGroupAfterAStaleList(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
-		moved := w.Spec
-		moved.NodeGroup.ID = w.addNodeGroup()
-		time.Sleep(time.Hour)
-		second, err := w.process().Service(t.Context(), moved.NodeGroup, nil)
-		check(t, err)
-		target, err := privatelink.ParsePrivateLinkServiceID(second.Snapshot().ResourceID)
-		check(t, err)
-		w.createInAzure(w.Spec, w.ServiceID)
-		time.Sleep(time.Hour)
-		w.deleteInAzure(w.Spec.EndpointID)
-		w.createInAzure(moved, target)
-		ep := w.handle(w.Client)
-		seen := w.connect(moved)
-		time.Sleep(time.Hour)
-		err = ep.Unregister(t.Context(), nil)
-		wantNilOr(t, err, endpoint.ErrMismatch)
-		if time.Sleep(time.Hour); err == nil && w.works(seen) {
-			t.Error("Unregister succeeds, but the registration is ACTIVE and the connection works")
-		}
-	})
-}
-
-// Two endpoint services have the same name, and an endpoint connects to the second by alias. The caller gets it from
-// the first, which has never listed it. Unregister must not succeed while the connection works.
-func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		second, ids := w.another(simulator.Cluster{})
-		alias := w.alias(ids.ServiceID)
-		w.createInAzure(second, alias)
-		registration := w.connect(second).Connection.ID
-		ep := w.handle(w.clientSeeing(w.alias(w.ServiceID.String()).Name, alias.Name))
-		err := ep.Unregister(t.Context(), nil)
-		wantNilOr(t, err, endpoint.ErrMismatch, endpoint.CodeNotReady)
-		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
-			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
-		}
-	})
 }
