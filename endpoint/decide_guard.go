@@ -54,7 +54,7 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 		found = "the endpoint was registered again after it was last reconciled, so it may belong to somebody else"
 	case unverified && found == "":
 		found = "the IP address of the private endpoint cannot be read, so it cannot be compared with " + spec.PrivateIPAddress
-	case len(v.ofSpec) > 0, s.service.identified() && !s.ServiceGone:
+	case len(v.ofSpec) > 0, s.service.identified() && (!s.ServiceGone || !v.targets):
 	case s.ServiceGone && dead(e.ConnectionStatus):
 		return nil // there is no service to compare with, and nobody can use the connection
 	default:

@@ -101,7 +101,7 @@ func subject(action Action, e EndpointSnapshot) string {
 		return ""
 	}
 	id := interfaceKey(e)
-	if e.Connection.Status.registered() {
+	if action == ActionUnregister || e.Connection.Status.registered() {
 		id += e.Connection.ID
 	}
 	return id

@@ -125,8 +125,6 @@ func (id identity) restrict(g goal) goal {
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check
 			return ActionNone, id.inOtherSubnet(e)
-		case g.removes && now.ServiceGone && now.service.identified() && !v.targets:
-			return ActionNone, nameReused(e, "connects to "+e.ServiceID+", not "+now.service.ResourceID)
 		case !inUse && id.onlyRegistration() && (v.targets || len(v.ofService) == 0 || own):
 			err := nameReused(e, "did not connect to this service or was not found when the endpoint was obtained or last refreshed")
 			if own && g.removes {

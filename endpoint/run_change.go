@@ -154,6 +154,9 @@ func (r *run) recheck(ctx context.Context) error {
 	// TiDB Cloud allows few requests. An acceptance, a requested deletion or a change that keeps the
 	// connection up stays right as long as Azure shows the same endpoint.
 	unchanged := r.endpoint.Snapshot() == before && !r.blind()
+	if r.spec.PrivateIPAddress != "" && before.PrivateIPAddress == "" && !uniqueInterface(before.NetworkInterfaceID) {
+		unchanged = false // only the registration can tell the endpoint from a successor
+	}
 	stillRight := unchanged && (r.Action == ActionAccept || r.Action == ActionDeleteEndpoint && r.goal.removes || r.Action.info().whileReady)
 	lost := r.Unsure && (r.Action == ActionAccept || r.Action == ActionUnregister)
 	if r.ServiceGone || !lost && (stillRight || !late && !r.blind()) {

@@ -126,3 +126,121 @@ func TestReplacementContinuesAfterAnotherProgramsAcceptanceFails(t *testing.T) {
 		check(t, err)
 	})
 }
+
+// Connect uses its only replacement to delete a rejected endpoint, and the response takes 50 seconds.
+// Meanwhile, Terraform creates the endpoint again, and that connection is rejected too. Connect must keep the
+// second endpoint and report ErrUnusable, whether or not the response is a gateway's timeout.
+func TestRejectedSuccessorNeedsAnotherReplacement(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			w.connect(spec)
+			check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+			deletions := 0
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if r.Method != http.MethodDelete || r.URL.Host != "management.azure.com" {
+					return response, err
+				}
+				if deletions++; deletions > 1 {
+					return response, err
+				}
+				time.Sleep(15 * time.Second)
+				w.startCreating(spec)
+				time.Sleep(35 * time.Second)
+				check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+				if lost {
+					return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
+				}
+				return response, err
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			if deletions > 1 {
+				t.Errorf("with MaxReplacements 1, Connect has deleted %d private endpoints", deletions)
+			}
+			if !errors.Is(err, endpoint.ErrUnusable) {
+				t.Errorf("got %v, want ErrUnusable", err)
+			}
+		})
+	}
+}
+
+// Terraform has re-created an endpoint at another address, and Connect uses its only replacement to delete the
+// old registration. The response is lost, and the retries are throttled. Meanwhile, somebody accepts the
+// endpoint in the console, and that acceptance fails. One read of Azure then misses the endpoint. That read must
+// not give the replacement back.
+func TestOneMissedReadDoesNotRefundAReplacement(t *testing.T) {
+	t.Parallel()
+	for name, missed := range map[string]bool{"correct reads": false, "one missed read": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec, moved := w.Spec, w.Spec
+			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
+			old := w.connect(spec).Connection.ID
+			w.deleteInAzure(spec.EndpointID)
+			theirs := w.createInAzure(moved, w.ServiceID)
+			time.Sleep(time.Hour)
+			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+			accepted := false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if !accepted && w.stateOf(old) == "" {
+					accepted = true
+					if w.register(spec, moved.PrivateIPAddress); missed {
+						w.missOnce(spec)
+					}
+				}
+				deletes := r.Method == http.MethodDelete && strings.HasSuffix(r.URL.Path, old)
+				if deletes && w.stateOf(old) != "ACTIVE" {
+					return tooMany(r, "60")
+				}
+				response, err := w.Simulator.Do(r)
+				if deletes && err == nil && response.StatusCode == http.StatusOK {
+					return answer(r, http.StatusGatewayTimeout, `{"code":504,"message":"timeout"}`)
+				}
+				return response, err
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			if now, readErr := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); readErr != nil || now.NetworkInterfaceID != theirs.NetworkInterfaceID {
+				t.Error("Connect has deleted Terraform's endpoint in a second replacement")
+			}
+			if !errors.Is(err, endpoint.ErrUnusable) {
+				t.Errorf("got %v, want ErrUnusable", err)
+			}
+		})
+	}
+}
+
+// Terraform has re-created an endpoint at another address, and Connect uses its only replacement to delete the
+// old registration. While TiDB Cloud deletes it, the new endpoint's connection is rejected. Deleting that
+// endpoint would be a second replacement, so Connect must keep it and report ErrUnusable.
+func TestRejectionDuringAnUnregistrationNeedsAnotherReplacement(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec, moved := w.Spec, w.Spec
+		spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
+		old := w.connect(spec).Connection.ID
+		w.deleteInAzure(spec.EndpointID)
+		theirs := w.createInAzure(moved, w.ServiceID)
+		time.Sleep(time.Hour)
+		rejected := false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if !rejected && w.stateOf(old) == "DELETING" {
+				rejected = true
+				check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
+			}
+			return w.Simulator.Do(r)
+		})
+		_, err := client.Connect(t.Context(), spec, nil)
+		if now, readErr := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); readErr != nil || now.NetworkInterfaceID != theirs.NetworkInterfaceID {
+			t.Error("Connect has deleted Terraform's endpoint in a second replacement")
+		}
+		if !errors.Is(err, endpoint.ErrUnusable) {
+			t.Errorf("got %v, want ErrUnusable", err)
+		}
+	})
+}

@@ -343,3 +343,83 @@ func TestDisconnectSparesADeadAliasAfterOneIncompleteList(t *testing.T) {
 		})
 	}
 }
+
+// The role may not read network interfaces, so only the registration shows an endpoint's address. TiDB Cloud
+// throttles Disconnect's role check for nine minutes. Meanwhile, the endpoint is deleted, and five minutes later a
+// neighbor connects one with the same names at another address. Disconnect must compare the address again.
+func TestThrottledRoleCheckSparesASuccessorWithAnotherAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: time.Minute}})
+		theirs := w.Spec
+		theirs.CustomNetworkInterfaceName = "orders-nic"
+		mine := theirs
+		mine.PrivateIPAddress = w.connect(theirs).PrivateIPAddress
+		time.Sleep(time.Hour)
+		until := time.Now().Add(9 * time.Minute)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case strings.Contains(r.URL.Path, "/networkInterfaces/"):
+				return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"denied"}}`)
+			case r.URL.Query().Has("validateOnly") && time.Now().Before(until):
+				return tooMany(r, "60")
+			}
+			return w.Simulator.Do(r)
+		})
+		done := make(chan error, 1)
+		go func() { done <- client.Disconnect(t.Context(), mine, nil) }()
+		time.Sleep(time.Second)
+		check(t, w.process().Disconnect(t.Context(), theirs, nil))
+		w.createInAzure(withAnotherName(w.Spec), w.ServiceID) // takes the old address
+		time.Sleep(5 * time.Minute)
+		successor := w.connect(theirs)
+		if successor.PrivateIPAddress == mine.PrivateIPAddress {
+			t.Fatal("the successor has the same address")
+		}
+		if err := <-done; !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v, want ErrMismatch", err)
+		}
+		if !w.works(successor) {
+			t.Error("Disconnect has deleted an endpoint with another address")
+		}
+	})
+}
+
+// An endpoint that was never accepted has just been deleted in Azure, and TiDB Cloud's reads still show it as
+// DISCOVERED. While Disconnect confirms that, a neighbor creates an endpoint with the same name in another
+// subnet, which Azure's reads show 110 seconds late. Reads of the old record confirm nothing about the
+// neighbor's record, so Disconnect must not delete it.
+func TestReadsOfADiscoveredEndpointConfirmNothingAboutItsSuccessor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		theirs := w.Spec
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "neighbor"})
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		stale := w.remember(func(client *endpoint.Client) { check(t, w.handle(client).Refresh(t.Context(), nil)) })
+		w.deleteInAzure(w.Spec.EndpointID)
+		start := time.Now()
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if readsEndpoint(r, w.Spec) && time.Since(start) < 130*time.Second {
+				return answer(r, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+			}
+			body, ok := stale.bodies[r.URL.String()]
+			if ok && r.Method == http.MethodGet && r.URL.Host != "management.azure.com" && time.Since(start) < 70*time.Second {
+				return answer(r, http.StatusOK, body)
+			}
+			return w.Simulator.Do(r)
+		})
+		done := make(chan error, 1)
+		go func() { done <- client.Disconnect(t.Context(), w.Spec, nil) }()
+		time.Sleep(20 * time.Second)
+		w.createInAzure(theirs, w.ServiceID)
+		if err := <-done; !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v, want ErrMismatch", err)
+		}
+		time.Sleep(time.Hour)
+		if status := w.Simulator.Snapshot().PrivateEndpoints[0].ConnectionStatus; status != "Pending" {
+			t.Errorf("the neighbor's connection is %s, want Pending", status)
+		}
+	})
+}
