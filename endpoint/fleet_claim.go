@@ -41,14 +41,6 @@ func (c claim) succeededBy(next claim) claim {
 	return next
 }
 
-// withoutEndpoint returns a claim to no private endpoint. A registration must still be cleaned up.
-func (c claim) withoutEndpoint() claim {
-	if c.Registration != "" {
-		return c.succeededBy(claim{})
-	}
-	return claim{Former: c.Former}
-}
-
 // toCleanUp returns the claim whose registration a cleanup deletes, and the claim that remains afterward.
 func (c claim) toCleanUp() (cleaned, rest claim) {
 	if len(c.Former) == 0 {
@@ -143,8 +135,10 @@ func (m *member) expireCreation(e EndpointSnapshot) {
 		c.Spec, c.Other = *c.Other, nil
 	default:
 		c.Expired, m.created = true, m.created && m.createdAt.After(c.Unproven)
-		if c.Registration == "" || m.specChanged() {
-			m.Owned = c.withoutEndpoint()
+		if c.Registration == "" && !m.moved(m.service.Snapshot()) {
+			m.Owned = claim{Former: c.Former}
+		} else if m.specChanged() {
+			m.Owned = c.succeededBy(claim{}) // its node group may have a registration to clean up
 		}
 	}
 }

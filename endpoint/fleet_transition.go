@@ -43,7 +43,7 @@ func (f *fleet) remove(m *member) {
 	}
 	spec, owned := m.spec, m.Owned
 	if owned.Expired {
-		owned = owned.withoutEndpoint()
+		owned = owned.succeededBy(claim{})
 	}
 	switch t := m.TakenBack; {
 	case owned.Group != "":

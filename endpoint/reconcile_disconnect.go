@@ -80,7 +80,7 @@ func (c *Client) ReconcileDisconnect(ctx context.Context, spec Spec, options *Re
 
 // notChecked returns the warning about the endpoint of a spec that has no cluster.
 func notChecked(spec Spec) string {
-	return "private endpoint " + spec.EndpointID.String() + " was not checked, because the spec has no cluster. Delete the endpoint if it exists and is not needed"
+	return "only the recorded endpoints were deleted, because the spec has no cluster. If a private endpoint or registration with the ID " + spec.EndpointID.String() + " remains and is not needed, delete it"
 }
 
 // removalState is the part of a reconcileState that says what to delete.

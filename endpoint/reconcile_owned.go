@@ -94,7 +94,8 @@ func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 			o.Missing = cmp.Or(o.Missing, r.azureRead)
 			o.Cleanup = r.azureRead.Sub(o.Missing) >= r.client.confirmAfter()
 		}
-		if !o.Cleanup || o.Registration != "" || !neverShown {
+		unlisted := o.Spec.NodeGroup != r.service.Snapshot().NodeGroup // its node group may have a registration
+		if !o.Cleanup || o.Registration != "" || unlisted || !neverShown {
 			kept = append(kept, o)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -300,6 +301,54 @@ func TestFinalizerDeletesARegistrationThatAStoredResultShowed(t *testing.T) {
 
 		result, err := w.finalized(moved, w.reconciled(moved, state))
 		check(t, err)
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}
+
+// The spec loses its cluster before the object is deleted. The finalizer deletes the recorded endpoint,
+// so its result does not say that this private endpoint was not checked.
+func TestFinalizerDoesNotCallADeletedEndpointUnchecked(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec, state := w.Spec, w.reconciled(w.Spec, "")
+		spec.NodeGroup = endpoint.NodeGroupID{}
+		result, err := w.finalized(spec, state)
+		check(t, err)
+		if left := w.remains(); left != "" {
+			t.Fatal(left, " remain")
+		}
+		if strings.Contains(result.Message, "private endpoint "+spec.ID().String()+" was not checked") {
+			t.Errorf("the endpoint was deleted, but the result says: %s", result.Message)
+		}
+	})
+}
+
+// The response to the creation is lost, and the stored state records that creation. The result of the
+// acceptance is not stored. Somebody deletes the private endpoint, and the spec moves to another cluster, with a
+// subnet that is mistyped at first. The finalizer deletes or reports the registration at the first cluster.
+func TestFinalizerRemembersTheNodeGroupOfACreationThatExpiredElsewhere(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		moved, _ := w.another(simulator.Cluster{})
+		w.activeService(w.Spec)
+		w.activeService(moved)
+		state := w.stateAfterOneCall(w.clientWithLostCreations(), w.Spec, "")
+		time.Sleep(time.Minute)
+		w.callUntil((*endpoint.Client).Reconcile, w.Spec, state, endpoint.ActionAccept) // not stored
+		time.Sleep(10 * time.Minute)
+		w.deleteInAzure(w.Spec.EndpointID)
+		mistyped := moved
+		mistyped.SubnetID.Name = "missing"
+		for range 2 {
+			state = w.callUntilError((*endpoint.Client).Reconcile, mistyped, state)
+			time.Sleep(5 * time.Minute)
+		}
+		result, err := w.finalized(moved, w.reconciled(moved, state))
+		if !errors.Is(err, endpoint.ErrMismatch) {
+			check(t, err)
+		}
 		w.wantNothingSilentlyLeft(result, err)
 	})
 }
