@@ -73,9 +73,12 @@ type UnregisterOptions struct {
 // registered, or if its connection in Azure is Pending or Approved. Once TiDB Cloud has accepted the
 // deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
-// Unregister deletes only a registration in this node group. If there is none, and the private endpoint
-// connected to another service when it was obtained or last refreshed, the error matches [ErrMismatch], unless
-// this Endpoint has deleted a registration since. Get the endpoint from the service of its own node group instead.
+// Unregister deletes only a registration in the node group of the service that returned the Endpoint, and
+// success says nothing about other node groups. If the private endpoint connected to another service when it
+// was obtained or last refreshed, and no read has shown a registration in this node group, the error matches
+// [ErrMismatch]. Get the endpoint from the service of its own node group instead. If a read has shown a
+// registration here, Unregister treats it as the leftover that you want to delete, and can succeed once it is gone.
+// If the cluster has been deleted, the error matches [ErrNotFound].
 //
 // If the name has been reused and the registration belongs to the new endpoint, the error matches
 // [ErrMismatch]. See [Endpoint.Refresh]. However, a new endpoint in the same subnet can count as the same
@@ -99,7 +102,8 @@ type DeleteOptions struct {
 // again. A private endpoint that connects to another service, or is in another subnet
 // than when it was obtained or last refreshed, is left alone and gives an error that matches [ErrMismatch].
 // Unlike Disconnect, Delete does not compare the IP address or the network interface, so it also deletes
-// a new endpoint that has the same name, service and subnet.
+// a new endpoint that has the same name, service and subnet. Like [Endpoint.Unregister], it leaves
+// registrations in other node groups alone.
 //
 // Deprecated: use [Client.Disconnect].
 func (e *Endpoint) Delete(ctx context.Context, _ *DeleteOptions) (err error) {
