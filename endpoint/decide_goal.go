@@ -54,10 +54,9 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		e := now.endpoint
 		return e.ProvisioningState == "" && e.Connection != Connection{} || e.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionAccept:
-		// An Approved connection is a registered one. A list may lack it once. A reused network interface
-		// name may still show the IP address of the deleted endpoint.
-		e := now.endpoint
-		return e.ConnectionStatus == privatelink.ConnectionStatusApproved || now.retired() && !uniqueInterface(e.NetworkInterfaceID)
+		// An Approved connection is a registered one. A list may lack it once. A stale read may
+		// still show the IP address of the deleted endpoint.
+		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved || now.retired()
 	case action == ActionUnregister && g.registrationOnly && !g.removes:
 		// A registration that the caller has not seen may belong to a successor that Azure does not show correctly.
 		return !now.verdict(Spec{}).targets && now.endpoint.Connection.ID != now.recorded

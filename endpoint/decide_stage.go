@@ -128,5 +128,9 @@ func (s situation) requireUsable(op string) error {
 	case v.defect == defectOutdated:
 		remedy = "delete the old registration in TiDB Cloud[ with {Endpoint.Unregister}], then accept the endpoint again[. To do both automatically, set {Spec.MaxReplacements}]"
 	}
+	if s.Replaced > 0 && v.defect != defectDeleting {
+		v.found += "; the endpoint has already been replaced as often as allowed"
+		remedy = "find out why the new endpoint broke too, then connect the endpoint again[ with a higher {Spec.MaxReplacements}]"
+	}
 	return advise(&Error{Op: op, Origin: v.origin, Resource: s.endpoint.ID.String(), Found: v.found, Err: ErrUnusable}, remedy)
 }

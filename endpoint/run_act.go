@@ -18,15 +18,17 @@ import (
 // the run retries for a limited time.
 func (r *run) act(ctx context.Context, action Action) error {
 	r.outcome.looked = false
-	before := r.endpoint.Snapshot()
+	before, outdated := r.endpoint.Snapshot(), r.situation().defect() == defectOutdated
 	var unsure bool // a rejection can follow an attempt whose response was lost
 	err := action.info().send(r, pipeline.CaptureUnsure(ctx, &unsure))
 	_, limited := limitedUntil(err)
 	if (action == ActionDeleteEndpoint || action == ActionUnregister) && (unsure || !limited && !rejected(err)) {
 		r.Deleted.set(action, true)
 		r.retire(before.Connection.ID)
-		// Only a registered endpoint can be ready, so the interface need not be saved.
-		r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
+		if action == ActionDeleteEndpoint || !outdated {
+			// Only a registered endpoint can be ready, so the interface need not be saved.
+			r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))
+		}
 	}
 	if err == nil {
 		// The retry may have found nothing, because the read showed an earlier registration.

@@ -244,3 +244,21 @@ func TestRejectionDuringAnUnregistrationNeedsAnotherReplacement(t *testing.T) {
 		}
 	})
 }
+
+// Connect uses its only replacement, and the acceptance of the new endpoint fails too. The error must not
+// advise the caller to set MaxReplacements, which is already set.
+func TestErrorAfterTheLastReplacementDoesNotAskToEnableReplacements(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.failAcceptance()
+		check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
+		_, err := w.process().Connect(t.Context(), spec, nil)
+		if !errors.Is(err, endpoint.ErrUnusable) || w.deletions() != 2 {
+			t.Fatalf("got %v after %d deletions, want ErrUnusable after one in each cloud", err, w.deletions())
+		}
+		if strings.Contains(err.Error(), "set Spec.MaxReplacements") {
+			t.Errorf("the error reads as if no replacement had been allowed or made: %v", err)
+		}
+	})
+}

@@ -265,3 +265,48 @@ func TestReplacementKeepsASuccessorWhoseInterfaceAppearsLate(t *testing.T) {
 		})
 	}
 }
+
+// Connect replaces a Pending endpoint that has a FAILED registration, and the new endpoint gets another
+// address. After the creation, reads of Azure come from a replica that shows the old endpoint until 110
+// seconds after its deletion. Connect must register the address of the new endpoint.
+func TestReplacementDoesNotRegisterTheAddressOfAPendingPredecessor(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		nic string
+		lag time.Duration
+	}{
+		"current reads":            {"", 0},
+		"custom interface name":    {"orders-nic", 110 * time.Second},
+		"generated interface name": {"", 110 * time.Second},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.Spec.CustomNetworkInterfaceName = c.nic
+			other := withAnotherName(w.Spec)
+			w.createInAzure(other, w.ServiceID)
+			spec := w.failAcceptance()
+			w.deleteInAzure(spec.EndpointID)
+			w.startCreating(spec)
+			time.Sleep(time.Hour)
+			w.deleteInAzure(other.EndpointID) // frees a lower address
+			stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
+			var until time.Time
+			created := false
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				azure := r.URL.Host == "management.azure.com"
+				if azure && r.Method == http.MethodDelete {
+					until = time.Now().Add(c.lag)
+				}
+				created = created || azure && r.Method == http.MethodPut
+				if azure && created && r.Method == http.MethodGet && time.Now().Before(until) {
+					if body, ok := stale.bodies[r.URL.String()]; ok {
+						return answer(r, http.StatusOK, body)
+					}
+				}
+				return w.Simulator.Do(r)
+			})
+			_, err := client.Connect(t.Context(), spec, nil)
+			check(t, err)
+		})
+	}
+}
