@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // deletion is what the ENDPOINT argument of disconnect refers to.
@@ -78,10 +80,16 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	if d.spec.NodeGroup, err = n.group(s.defaults); err != nil {
 		return d, err
 	}
+	if err := validatePartial(id); err != nil {
+		return d, usage("ENDPOINT", err)
+	}
 	found := s.namesakes(ctx, d.spec.NodeGroup, id)
 	var candidates []string
 	if errors.Is(found.tidbErr, endpoint.ErrNotFound) {
 		candidates, err = candidatesWithoutCluster(found, id, d.spec.NodeGroup.Cluster)
+		if err == nil && len(candidates) > 0 {
+			err = s.checkClusterGone(ctx, d.spec.NodeGroup, id.Name, candidates)
+		}
 	} else {
 		candidates, err = n.candidates(found, id)
 	}
@@ -101,6 +109,30 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, true)
 	return d, ctx.Err()
+}
+
+// validatePartial validates the parts of an ID that are known.
+func validatePartial(id privatelink.PrivateEndpointID) error {
+	id.SubscriptionID = cmp.Or(id.SubscriptionID, "00000000-0000-0000-0000-000000000000")
+	id.ResourceGroupName = cmp.Or(id.ResourceGroupName, "unknown")
+	return id.Validate()
+}
+
+// checkClusterGone returns an error if only the node group is missing. Its ID may be mistyped, and
+// without its endpoint service, Disconnect cannot tell that a broken candidate belongs to another cluster.
+func (s *session) checkClusterGone(ctx context.Context, group endpoint.NodeGroupID, name string, candidates []string) error {
+	switch cluster, err := s.tidb.GetCluster(ctx, group.Cluster, nil); {
+	case errors.Is(err, endpoint.ErrNotFound), cluster.State == tidbcloud.ClusterStateDeleting, cluster.State == tidbcloud.ClusterStateDeleted:
+		return nil
+	case err != nil:
+		return searchFailed(name, err)
+	}
+	return &endpoint.Error{
+		Op: "find endpoint " + name, Err: endpoint.ErrNotFound,
+		Found: fmt.Sprintf("cluster %s exists, but TiDB Cloud did not find node group %s, so %s may belong to another cluster and was not deleted",
+			group.Cluster, cmp.Or(group.ID, "(default)"), strings.Join(candidates, " or ")),
+		Remedy: "check the node group ID; if the node group was deleted, pass the endpoint's resource ID, or add --resource-group or --subnet",
+	}
 }
 
 // checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.

@@ -606,3 +606,37 @@ func TestDisconnectKeepsASuccessorThatWasCreatedBeforeThePrompt(t *testing.T) {
 		})
 	}
 }
+
+// The selected cluster exists, but the node group ID is mistyped. The only endpoint with the name is
+// another team's rejected endpoint, which targets another cluster and is not registered. The command
+// must keep it, as it does with the correct node group.
+func TestDisconnectWithAnUnknownNodeGroupKeepsAnotherClustersEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, group := range map[string]string{"default node group": "", "unknown node group": "123"} {
+		t.Run(name, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				other := f.sim.AddCluster(simulator.Cluster{})
+				subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "theirs", AddressPrefix: "10.9.0.0/16"})
+				id, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: subnet, ClusterID: other.ClusterID, State: simulator.EndpointStateRejected})
+				f.check(err)
+				time.Sleep(time.Hour)
+				f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""
+				warnings, err := f.disconnect(names{nodeGroup: group}, "orders")
+				if f.refusal(err); len(f.inAzure("orders")) == 0 {
+					t.Errorf("%s was deleted; registered: %t; warnings: %q", id, f.hasRegistration("orders"), warnings)
+				}
+			})
+		})
+	}
+}
+
+// A script passes two names as one argument, and nothing selects a resource group. No endpoint can have
+// such a name, so the command must reject it, as it does if the resource group is known.
+func TestDisconnectByNameAloneRejectsAnInvalidName(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.s.defaults.resourceGroup, f.s.defaults.subnet = "", ""
+		if warnings, err := f.disconnect(names{}, connectedName+" "+forgottenName); exitOf(err) != exitUsage {
+			t.Errorf("got error %v and warnings %q, want a usage error", err, warnings)
+		}
+	})
+}

@@ -3,12 +3,15 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // warnOfOtherFleets warns of listed endpoints that another fleet can prune at any time.
@@ -81,6 +84,37 @@ func (r *fleetRun) warnOfUnowned(ctx context.Context, errs []error) {
 		r.warn(byCluster[cluster], "adopted and then repaired or re-created without ownership tags, so --prune and --delete will not delete such an endpoint",
 			"to add it to this fleet, "+setOwnerTags(r.file.Name, cluster))
 	}
+}
+
+// warnOfUnregistered warns of the endpoints that the fleet began to create but did not register. Only
+// its entry may lead a later run to the subscription of such an endpoint. errs are the members' results.
+func (r *fleetRun) warnOfUnregistered(ctx context.Context, errs []error) {
+	const problem = "may exist in Azure without a registration in TiDB Cloud, so --prune and --delete may not find the endpoint if you remove its entry"
+	var names []string
+	for i, m := range r.members {
+		if errs[i] == nil || r.file.Name == "" || !ownertag.Owns(r.file.Name, m.Spec.Tags) || !r.mayBeUnregistered(ctx, m.Spec.EndpointID, errs[i]) {
+			continue
+		}
+		if names = append(names, m.Spec.EndpointID.Name); len(names) <= maxNamesInWarning {
+			r.warn([]string{m.Spec.EndpointID.Name}, problem, "before you remove the entry, run: "+r.disconnectCommand(m.Spec, r.session.nodeGroupID(ctx, m.Spec.NodeGroup)))
+		}
+	}
+	if len(names) > maxNamesInWarning {
+		r.warn(names[maxNamesInWarning:], problem, "before you remove such an entry, delete its endpoint with the disconnect command")
+	}
+}
+
+// mayBeUnregistered reports whether an entry that failed with cause may have left a new, unregistered endpoint.
+func (r *fleetRun) mayBeUnregistered(ctx context.Context, id privatelink.PrivateEndpointID, cause error) bool {
+	tally, key := r.session.progress.fleet, strings.ToLower(id.String())
+	switch step := tally.reached[key]; {
+	case !tally.created[key], step == endpoint.StepAccept, step == endpoint.StepActive, errors.Is(cause, endpoint.ErrMismatch):
+		return false
+	case step == endpoint.StepCreate, ctx.Err() != nil, errors.Is(cause, endpoint.ErrTemporary):
+		return true // a read may not show the endpoint yet
+	}
+	azure, err := r.session.completed(ctx, id, privatelink.PrivateEndpoint{}, false) // Azure may have rejected the request
+	return err != nil || azure.ProvisioningState != ""
 }
 
 // setOwnerTags returns the advice for handing an endpoint over to a fleet.

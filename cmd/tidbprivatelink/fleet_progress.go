@@ -17,6 +17,9 @@ type tally struct {
 	created, deleted map[string]bool
 	// changed contains the lowercase IDs of the endpoints of which a part may be gone.
 	changed map[string]bool
+	// reached has the last of the steps create, accept and active that a cloud has confirmed, by
+	// lowercase ID. Each creation resets it.
+	reached map[string]endpoint.Step
 }
 
 func (t tally) String() string {
@@ -34,7 +37,7 @@ const tallyTime = time.Minute
 func (p *progress) count(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total, goal: goal, created: map[string]bool{}, deleted: map[string]bool{}, changed: map[string]bool{}}
+	p.fleet = &tally{total: total, goal: goal, created: map[string]bool{}, deleted: map[string]bool{}, changed: map[string]bool{}, reached: map[string]endpoint.Step{}}
 	if !p.quiet {
 		p.spin()
 	}
@@ -60,6 +63,9 @@ func (p *progress) countEvent(e endpoint.Event) {
 		p.fleet.otherTags = append(p.fleet.otherTags, lastSegment(e.Resource))
 	case e.Step == endpoint.StepCreate && e.State == "creating":
 		p.fleet.created[strings.ToLower(e.Resource)] = true
+		delete(p.fleet.reached, strings.ToLower(e.Resource))
+	case e.Step == endpoint.StepCreate, e.Step == endpoint.StepAccept, e.Step == endpoint.StepActive:
+		p.fleet.reached[strings.ToLower(e.Resource)] = e.Step
 	case e.Step == endpoint.StepDelete:
 		id := strings.ToLower(e.Resource)
 		p.fleet.deleted[id] = true

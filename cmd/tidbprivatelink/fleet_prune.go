@@ -211,12 +211,17 @@ func (r *fleetRun) delete(ctx context.Context, skip bool, problems *entryProblem
 		if err != nil && !errors.Is(err, endpoint.ErrMismatch) && (tally.changed[key] || interrupted && tally.deleted[key]) {
 			// The tags disappear with the private endpoint, so another run cannot finish this deletion.
 			spec := targets[i].Spec
-			line := []string{"disconnect", view.ID, "--cluster", view.Cluster, "--subnet", view.SubnetID}
-			if id := groups[spec.NodeGroup]; id != "" {
-				line = append(line, "--node-group", id)
-			}
-			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s did not finish, so the private endpoint or its registration may remain, and another run may not find it; to finish the deletion, run: %s", spec.EndpointID.Name, commandLine(append(line, r.app.again()...))))
+			r.warnings = append(r.warnings, fmt.Sprintf("the deletion of %s did not finish, so the private endpoint or its registration may remain, and another run may not find it; to finish the deletion, run: %s", spec.EndpointID.Name, r.disconnectCommand(spec, groups[spec.NodeGroup])))
 		}
 	}
 	return views
+}
+
+// disconnectCommand returns the command line that deletes the endpoint of spec. nodeGroup may be "".
+func (r *fleetRun) disconnectCommand(spec endpoint.Spec, nodeGroup string) string {
+	line := []string{"disconnect", spec.EndpointID.String(), "--cluster", spec.NodeGroup.Cluster, "--subnet", spec.SubnetID.String()}
+	if nodeGroup != "" {
+		line = append(line, "--node-group", nodeGroup)
+	}
+	return commandLine(append(line, r.app.again()...))
 }

@@ -30,7 +30,7 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 			groups[key] = r.session.listGroup(ctx, id)
 		}
 		existing, err := groups[key].endpoints[strings.ToLower(id.Name)], groups[key].err
-		if groups[key].denied {
+		if err == nil { // Azure can omit what the role may not read, instead of denying the list
 			existing, err = r.session.completed(ctx, id, existing, false)
 		}
 		if errors.Is(err, endpoint.ErrPermission) { // the role need not cover endpoints in the subnet's group

@@ -288,3 +288,30 @@ func TestFleetWarnsIfItCannotCheckTheSubnetsGroup(t *testing.T) {
 		}
 	})
 }
+
+// A fleet owns an endpoint in its subnet's resource group. Somebody whose profile selects another group
+// applies the same file. Their role cannot read the first endpoint, and Azure omits it from the list
+// instead of denying the list. The command must warn before it creates a second endpoint.
+func TestFleetWarnsIfTheListOfTheSubnetsGroupOmitsItsEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "defaults: {subnet: " + f.s.defaults.subnet + "}\n" + shop("orders")
+		f.sim.AddResourceGroup("sandbox", "eastus2")
+		f.sim.AddResourceGroup("empty", "eastus2")
+		f.s.defaults.resourceGroup = ""
+		f.applyWithoutPruning(file)
+		time.Sleep(time.Hour)
+		endpoints := "/" + worldGroup + "/providers/Microsoft.Network/privateEndpoints"
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Path: "resourceGroups" + endpoints + "/*", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1,
+		}))
+		f = f.through(func(req *http.Request) { // the simulator does not filter lists by role
+			if prefix, ok := strings.CutSuffix(req.URL.Path, endpoints); ok {
+				req.URL.Path = prefix + "/empty/providers/Microsoft.Network/privateEndpoints"
+			}
+		})
+		f.s.defaults.resourceGroup = "sandbox"
+		if warnings := f.applyWithoutPruning(file); len(f.inAzure("orders")) > 1 && len(warnings) == 0 {
+			t.Errorf("got endpoints %q without a warning", f.inAzure("orders"))
+		}
+	})
+}

@@ -217,6 +217,7 @@ func (r *fleetRun) connect(ctx context.Context, problems *entryProblems) ([]endp
 	}
 	r.warnOfLostOwners(replaced, errs)
 	r.warnOfUnowned(ctx, errs)
+	r.warnOfUnregistered(ctx, errs)
 	return snapshots, errs
 }
 

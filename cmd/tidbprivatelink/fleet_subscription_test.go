@@ -72,3 +72,30 @@ func TestUnreadableDefaultSubscriptionDoesNotStopPruning(t *testing.T) {
 		})
 	}
 }
+
+// The creation of a fleet's only endpoint in a second subscription fails. TiDB Cloud never lists the
+// endpoint, so the run must print the command that deletes it, unless Azure has created nothing.
+func TestFleetWarnsOfAnEndpointThatItDidNotRegister(t *testing.T) {
+	t.Parallel()
+	for name, fault := range map[string]simulator.Fault{
+		"failed creation":       {Method: http.MethodPut, Path: "privateEndpoints/b", Later: true},
+		"denied creation":       {Method: http.MethodPut, Path: "privateEndpoints/b", Status: http.StatusForbidden, Code: "AuthorizationFailed"},
+		"rejected registration": {Method: http.MethodPost, Path: "privateEndpointConnections", Status: http.StatusForbidden},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a"))
+				fault.Kind, fault.Times = simulator.FaultKindRefuse, -1
+				f.check(f.sim.InjectFault(fault))
+				d, err := f.planFleet(shop("a", "b\n  subnet: "+f.subnetInNewSubscription())).apply(t.Context())
+				if err == nil {
+					t.Fatal("the entry did not fail")
+				}
+				left := f.inAzure("b")
+				if len(d.warnings) != len(left) || len(left) > 0 && !strings.Contains(d.warnings[0], "disconnect "+left[0]+" --cluster "+f.s.defaults.cluster) {
+					t.Errorf("got warnings %q, want a disconnect command for each of %q", d.warnings, left)
+				}
+			})
+		})
+	}
+}

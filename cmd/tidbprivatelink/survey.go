@@ -102,7 +102,6 @@ func (s *session) surveyService(ctx context.Context, group endpoint.NodeGroupID)
 // groupListing is the list of a resource group's private endpoints.
 type groupListing struct {
 	endpoints map[string]privatelink.PrivateEndpoint // by lowercase name
-	denied    bool
 	err       error
 }
 
@@ -113,7 +112,7 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 	if err != nil && !absent(err) && !errors.Is(err, endpoint.ErrPermission) {
 		return groupListing{err: err}
 	}
-	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}, denied: errors.Is(err, endpoint.ErrPermission)}
+	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}}
 	for _, e := range all {
 		listing.endpoints[strings.ToLower(e.ID.Name)] = e
 	}
