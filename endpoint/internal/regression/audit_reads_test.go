@@ -364,3 +364,43 @@ func TestAuditRereadsTheRegistrationOfADeadEndpointWithoutACluster(t *testing.T)
 		})
 	}
 }
+
+// Azure's reads lag by 110 seconds, so the caller has raised the audit's interval. A DISCOVERED endpoint is accepted
+// between the two reads, the second list of registrations is wrongly empty, and the second read of another candidate
+// is throttled. When the audit ends, the endpoint works, so it is not safe to delete.
+func TestAuditSparesAnAcceptedEndpointThatTheSecondListOmits(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		specs, _ := several(w.Spec, 2)
+		address := w.createInAzure(specs[0], w.ServiceID).PrivateIPAddress
+		w.createInAzure(specs[1], w.ServiceID)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		start, omitted, refusals := time.Now(), false, 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case time.Since(start) < time.Minute:
+			case !omitted && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections"):
+				omitted = true
+				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+			case readsEndpoint(r, specs[1]) && refusals < 3:
+				refusals++
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		})
+		var audit *endpoint.Audit
+		done := make(chan error, 1)
+		go func() {
+			var err error
+			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			audit, err = client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: 4 * time.Minute})
+			done <- err
+		}()
+		time.Sleep(80 * time.Second)
+		registration := w.register(specs[0], address)
+		check(t, <-done)
+		w.wantActiveAndNotSafeToDelete(audit, specs[0], registration)
+	})
+}
