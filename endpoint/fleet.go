@@ -25,7 +25,8 @@ type Fleet struct {
 type FleetMember struct {
 	Spec Spec
 	// Removing means that the endpoint is being disconnected. When it is gone, the
-	// member leaves the fleet.
+	// member leaves the fleet, unless Next is set. Removing is also set while a member deletes its
+	// registration in a former node group. Spec is then the former spec.
 	Removing bool
 	// Next is the spec of the endpoint that is created once this one is removed; nil for none.
 	Next *Spec

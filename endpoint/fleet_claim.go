@@ -20,6 +20,8 @@ type claim struct {
 	Named bool `json:",omitempty"`
 	// Unproven is when the member last sent a creation with an unknown outcome; zero once a read has shown the endpoint.
 	Unproven time.Time `json:",omitzero"`
+	// Target is the resource ID of the service that this creation was sent for.
+	Target string `json:",omitempty"`
 	// Expired means that a later read showed no endpoint of that creation, so only the registration is claimed.
 	Expired bool `json:",omitempty"`
 	// Other is another spec at the same node group that may describe the endpoint, if Spec does not.
@@ -108,7 +110,7 @@ func (m *member) updateClaim() {
 			next.Registration = m.Owned.Registration
 		}
 		if earlier := m.Owned; !v.exists {
-			next.Unproven = m.createdAt
+			next.Unproven, next.Target = m.createdAt, now.service.ResourceID
 			if earlier.Group == group && sameShape(earlier.Spec, m.spec) {
 				next.Other = earlier.Other
 			} else if earlier.Group == group && !earlier.Expired {
@@ -126,11 +128,11 @@ func (m *member) expireCreation(e EndpointSnapshot) {
 	if e.onlyRegistered() && e.Connection.NodeGroup.ID == c.Group {
 		c.Registration = cmp.Or(c.Registration, e.Connection.ID) // a lost step may have made it
 	}
-	if c.Other != nil && !e.mayBe(*c.Other) {
+	if c.Other != nil && !e.mayBe(*c.Other, c.Target) {
 		c.Other = nil
 	}
 	switch {
-	case c.Expired, e.mayBe(c.Spec):
+	case c.Expired, e.mayBe(c.Spec, c.Target):
 	case c.Other != nil:
 		c.Spec, c.Other = *c.Other, nil
 	default:
@@ -167,7 +169,7 @@ func (m *member) narrowClaim(e EndpointSnapshot) {
 	}
 	switch c := &m.Owned; {
 	case c.Group == "" || c.Expired || c.Spec.CustomNetworkInterfaceName != "" || !m.specChanged():
-	case !e.mayBe(c.Spec):
+	case !e.mayBe(c.Spec, c.Target):
 		c.Spec.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
 	case !c.Unproven.IsZero():
 		c.Spec.CustomNetworkInterfaceName, c.Unproven = lastSegment(e.NetworkInterfaceID), time.Time{}
@@ -179,9 +181,11 @@ func (m *member) specChanged() bool {
 	return !sameShape(m.spec, m.Owned.Spec) || !m.mayBeAt(m.Owned.Spec.NodeGroup, m.spec.NodeGroup)
 }
 
-// mayBe reports whether Azure has a private endpoint that does not differ from a spec.
-func (s EndpointSnapshot) mayBe(spec Spec) bool {
-	return s.ProvisioningState != "" && len(s.fromSpec(spec)) == 0
+// mayBe reports whether Azure has a private endpoint that does not differ from a spec, nor from the
+// resource ID of a service unless that is "".
+func (s EndpointSnapshot) mayBe(spec Spec, target string) bool {
+	otherTarget := target != "" && s.ServiceID != "" && !targets(s.ServiceID, "", ServiceSnapshot{ResourceID: target}, true)
+	return s.ProvisioningState != "" && len(s.fromSpec(spec)) == 0 && !otherTarget
 }
 
 // sameShape reports whether two specs agree on what the ownership check compares in Azure.

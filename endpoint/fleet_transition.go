@@ -38,10 +38,13 @@ func (f *fleet) set(spec Spec) *member {
 
 // remove starts the removal of the endpoint that a member owns. Call sweep after the last one.
 func (f *fleet) remove(m *member) {
-	if m.Next = nil; m.Removing && (!m.Cleanup || m.Owned.Group == "") {
+	spec, owned, next := m.spec, m.Owned, m.Next
+	if m.Next = nil; m.Removing && (!m.Cleanup || next == nil && owned.Group == "") {
 		return
 	}
-	spec, owned := m.spec, m.Owned
+	if next != nil {
+		spec = *next // a cleanup runs with a former spec
+	}
 	if owned.Expired {
 		owned = owned.succeededBy(claim{})
 	}
@@ -58,7 +61,7 @@ func (f *fleet) remove(m *member) {
 	if m.Removing || !m.replacing() || m.TakenBack != nil {
 		removal.Deleted = m.TakenBack.deletions() // not those of a finished replacement or a cleanup
 	}
-	removal.Touched, removal.decoded = removal.Deleted != tried{}, m.TakenBack != nil && m.TakenBack.Saved
+	removal.Touched, removal.decoded = removal.Deleted != tried{} || m.Touched, m.TakenBack != nil && m.TakenBack.Saved
 }
 
 // start puts a new member in the place of before, which may be nil.

@@ -15,6 +15,8 @@ type ownedEndpoint struct {
 	Default      bool   `json:",omitempty"` // the spec asked for the default node group
 	// Cleanup means that only the registration is left. Any private endpoint with this ID is somebody else's.
 	Cleanup bool `json:",omitempty"`
+	// Target is the resource ID of the service, for an endpoint that no read has shown.
+	Target string `json:",omitempty"`
 	// Missing is when a read first missed an endpoint that no read has ever shown.
 	Missing time.Time `json:",omitzero"`
 }
@@ -33,12 +35,14 @@ func (r *run) record() ownedEndpoint {
 		},
 		Default: r.spec.NodeGroup.ID == "",
 	}
-	if len(now.verdict(r.spec).differences()) > 0 {
-		return record
+	if len(now.verdict(r.spec).differences()) == 0 {
+		record.Interface = lastSegment(now.endpoint.NetworkInterfaceID)
+		if now.endpoint.Connection.Status.registered() {
+			record.Registration = now.endpoint.Connection.ID
+		}
 	}
-	record.Interface = lastSegment(now.endpoint.NetworkInterfaceID)
-	if now.endpoint.Connection.Status.registered() {
-		record.Registration = now.endpoint.Connection.ID
+	if record.Interface == "" && r.created {
+		record.Target = now.service.ResourceID
 	}
 	return record
 }
@@ -85,8 +89,8 @@ func (r *run) resolveCreations(owned []ownedEndpoint) (kept []ownedEndpoint) {
 		neverShown := o.Interface == "" && !o.Cleanup
 		switch {
 		case !neverShown || o.Spec.key() != r.spec.key() || r.azureRead.IsZero():
-		case e.mayBe(o.Spec):
-			o.Interface, o.Missing = lastSegment(e.NetworkInterfaceID), time.Time{}
+		case e.mayBe(o.Spec, o.Target):
+			o.Interface, o.Target, o.Missing = lastSegment(e.NetworkInterfaceID), "", time.Time{}
 		default:
 			if e.onlyRegistered() && e.Connection.NodeGroup == o.Spec.NodeGroup {
 				o.Registration = cmp.Or(o.Registration, e.Connection.ID) // a call whose result is lost may have made it

@@ -298,3 +298,64 @@ func TestClaimOverALeftoverExpiresUnderTheSameSpec(t *testing.T) {
 		})
 	}
 }
+
+// A member's creation gets server errors. A neighbor takes the name for another cluster, and the member
+// reads that endpoint an hour later, which proves that its creation had no effect. The neighbor later
+// moves to the member's cluster, and the member to another subnet. Remove keeps the neighbor's endpoint.
+func TestEndpointOfAnotherClusterEndsTheClaimOfAFailedCreation(t *testing.T) {
+	t.Parallel()
+	for _, where := range []string{"another subnet", "the same subnet"} {
+		bubble(t, where, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			first, _ := w.another(simulator.Cluster{})
+			if where == "another subnet" {
+				first.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.8.0.0/16"})
+			}
+			changed := w.Spec
+			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+			w.refuseCreations()
+			fleet := fleetOf(t, w.Spec)
+			finishSaved(t, w.Client, fleet)
+			w.Simulator.ClearFaults()
+
+			w.connect(first)
+			time.Sleep(time.Hour)
+			fleet.LookNow()
+			finishSaved(t, w.Client, fleet)
+			if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
+				t.Fatalf("the error is %v, want ErrMismatch", err)
+			}
+			check(t, w.process().Disconnect(t.Context(), first, nil))
+			time.Sleep(time.Hour)
+			theirs := w.connect(w.Spec)
+
+			check(t, fleet.Set(changed))
+			finishSaved(t, w.Client, fleet)
+			fleet.Remove(changed.ID())
+			finishSaved(t, w.Client, fleet)
+			if !w.works(theirs) {
+				t.Error("Remove deleted the neighbor's working endpoint")
+			}
+		})
+	}
+}
+
+// A creation gets a server error, and a neighbor takes the name for another cluster. The object is then
+// renamed. The finalizer does not report the neighbor's endpoint as the object's own.
+func TestFinalizerDoesNotRecordTheEndpointOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		other, _ := w.another(simulator.Cluster{})
+		w.refuseCreations()
+		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "")
+		w.Simulator.ClearFaults()
+		w.connect(other)
+		state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state)
+		renamed := withAnotherName(w.Spec)
+		result, err := w.finalized(renamed, w.reconciled(renamed, state))
+		if check(t, err); result.Message != "" {
+			t.Errorf("the object never had that endpoint, but the warning is %q", result.Message)
+		}
+	})
+}
