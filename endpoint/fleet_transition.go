@@ -61,7 +61,7 @@ func (f *fleet) remove(m *member) {
 	if m.Removing || !m.replacing() || m.TakenBack != nil {
 		removal.Deleted = m.TakenBack.deletions() // not those of a finished replacement or a cleanup
 	}
-	removal.Touched, removal.decoded = removal.Deleted != tried{} || m.Touched, m.TakenBack != nil && m.TakenBack.Saved
+	removal.Touched, removal.decoded = removal.Deleted != tried{} || m.Touched && m.Owned.Group == "", m.TakenBack != nil && m.TakenBack.Saved
 }
 
 // start puts a new member in the place of before, which may be nil.
