@@ -185,7 +185,7 @@ func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scop
 		return misused("the name %q refers to %s, but %s, which has %s; pass the resource ID of the endpoint to delete", other.Name, selected, why, strings.Join(matches, " and "))
 	case errors.Is(found.azureErr, endpoint.ErrTemporary):
 		return searchFailed(other.Name, found.azureErr)
-	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && (unsearched || inScope):
+	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && unsearched, found.tidbErr != nil && !errors.Is(found.tidbErr, endpoint.ErrNotFound) && inScope:
 		return searchFailed(other.Name, found.tidbErr)
 	case unsearched: // the credential need not work in a subscription that the command does not use
 		s.warnOfUnsearched(other, selected.String())

@@ -640,3 +640,26 @@ func TestDisconnectByNameAloneRejectsAnInvalidName(t *testing.T) {
 		}
 	})
 }
+
+// The name is ambiguous between the default subscription and the subscription of the profile's subnet.
+// TiDB Cloud denies one read of the check, although Azure lists both endpoints. The command must not
+// take the failed check for proof that the name is unambiguous.
+func TestDisconnectKeepsAnAmbiguousEndpointIfTiDBCloudDeniesTheCheck(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		f.s.defaults.subnet = f.subnetInNewSubscription()
+		selected := f.connect(names{}, "orders")
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Path: "privateEndpointConnections", Status: http.StatusForbidden}))
+		var printed []string
+		f.s.warn = func(text string) { printed = append(printed, text) }
+
+		warnings, err := f.disconnect(names{}, "orders")
+		if !errors.Is(err, endpoint.ErrPermission) {
+			f.refusal(err)
+		}
+		if len(f.inAzure("orders")) != 2 {
+			t.Errorf("%s was deleted; got error %v and warnings %q", selected, err, append(printed, warnings...))
+		}
+	})
+}

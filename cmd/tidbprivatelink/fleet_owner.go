@@ -86,8 +86,8 @@ func (r *fleetRun) warnOfUnowned(ctx context.Context, errs []error) {
 	}
 }
 
-// warnOfUnregistered warns of the endpoints that the fleet began to create but did not register. Only
-// its entry may lead a later run to the subscription of such an endpoint. errs are the members' results.
+// warnOfUnregistered warns of the endpoints that the fleet began to create or replace but did not register.
+// Only its entry may lead a later run to the subscription of such an endpoint. errs are the members' results.
 func (r *fleetRun) warnOfUnregistered(ctx context.Context, errs []error) {
 	const problem = "may exist in Azure without a registration in TiDB Cloud, so --prune and --delete may not find the endpoint if you remove its entry"
 	var names []string
@@ -104,11 +104,11 @@ func (r *fleetRun) warnOfUnregistered(ctx context.Context, errs []error) {
 	}
 }
 
-// mayBeUnregistered reports whether an entry that failed with cause may have left a new, unregistered endpoint.
+// mayBeUnregistered reports whether an entry that failed with cause may have left an unregistered endpoint.
 func (r *fleetRun) mayBeUnregistered(ctx context.Context, id privatelink.PrivateEndpointID, cause error) bool {
 	tally, key := r.session.progress.fleet, strings.ToLower(id.String())
 	switch step := tally.reached[key]; {
-	case !tally.created[key], step == endpoint.StepAccept, step == endpoint.StepActive, errors.Is(cause, endpoint.ErrMismatch):
+	case !tally.created[key] && !tally.changed[key], step == endpoint.StepAccept, step == endpoint.StepActive, errors.Is(cause, endpoint.ErrMismatch):
 		return false
 	case step == endpoint.StepCreate, ctx.Err() != nil, errors.Is(cause, endpoint.ErrTemporary):
 		return true // a read may not show the endpoint yet

@@ -18,7 +18,7 @@ type tally struct {
 	// changed contains the lowercase IDs of the endpoints of which a part may be gone.
 	changed map[string]bool
 	// reached has the last of the steps create, accept and active that a cloud has confirmed, by
-	// lowercase ID. Each creation resets it.
+	// lowercase ID. Each creation or deletion resets it.
 	reached map[string]endpoint.Step
 }
 
@@ -69,6 +69,7 @@ func (p *progress) countEvent(e endpoint.Event) {
 	case e.Step == endpoint.StepDelete:
 		id := strings.ToLower(e.Resource)
 		p.fleet.deleted[id] = true
+		delete(p.fleet.reached, id)
 		if e.State != "deleting" { // Azure can still reject that request, so deletionRecorder decides
 			p.fleet.changed[id] = true
 		}

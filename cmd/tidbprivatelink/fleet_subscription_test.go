@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -98,4 +99,28 @@ func TestFleetWarnsOfAnEndpointThatItDidNotRegister(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A fleet replaces its only endpoint in a second subscription because it was rejected. The run deletes
+// the registration, and Azure then fails to delete the private endpoint. The user removes the entry and prunes.
+// Pruning must delete the endpoint, or one of the two runs must warn about it.
+func TestFleetWarnsOfAnEndpointThatAFailedReplacementUnregistered(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := shop("a", "b\n  maxReplacements: 1\n  subnet: "+f.subnetInNewSubscription())
+		f.applyFleet(file)
+		f.check(f.sim.RejectConnection(f.onlyID("b").String(), "by mistake"))
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Method: http.MethodDelete, Path: "privateEndpoints/b", Status: http.StatusForbidden, Code: "RequestDisallowedByPolicy", Times: -1}))
+		failed, cause := f.another().planFleet(file).apply(t.Context())
+		if cause == nil {
+			t.Fatal("the replacement did not fail")
+		}
+		f.sim.ClearFaults()
+		time.Sleep(time.Hour)
+
+		pruned, err := f.another().planFleet(shop("a")).apply(t.Context())
+		if f.check(err); len(f.inAzure("b")) > 0 && len(failed.warnings)+len(pruned.warnings) == 0 {
+			t.Errorf("pruning succeeded and neither run warned, but %q remains; the first run failed with: %v", f.inAzure("b"), cause)
+		}
+	})
 }
