@@ -246,3 +246,28 @@ func TestConcurrentReadDuringAThrottledAcceptAdoptsNoNeighbor(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint has been unregistered. Another team deletes it, creates one with its name in another subnet and
+// registers that. Azure's reads still show the Disconnected endpoint. A repeated Unregister on the first
+// Endpoint must spare the new registration.
+func TestUnregisterSparesANeighborWhileAzureShowsThePredecessor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		ep, theirs := w.handle(w.Client), w.Spec
+		check(t, ep.Unregister(t.Context(), nil))
+		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		_, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
+		check(t, err)
+		time.Sleep(30 * time.Second)
+		w.connectByHand(theirs)
+		err = ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); w.registrations() == 0 {
+			t.Errorf("Unregister returns %v, and has deleted the registration of another subnet's endpoint", err)
+		}
+	})
+}

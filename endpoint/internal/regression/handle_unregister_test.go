@@ -362,3 +362,36 @@ func TestUnregisterConfirmsARetryThatFoundNothing(t *testing.T) {
 		})
 	}
 }
+
+// An endpoint is re-created, its old registration is deleted, and an Accept is interrupted after TiDB Cloud has
+// carried it out. The caller rolls back while TiDB Cloud's reads lag. The name has not been reused, so Unregister
+// must delete the registration that the same Endpoint has made.
+func TestUnregisterAfterAnInterruptedAcceptOfARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		w.createInAzure(w.Spec, w.ServiceID)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err == nil && r.Method == http.MethodPost && w.registrations() > 0 && ctx.Err() == nil {
+				cancel()
+				return nil, errors.Join(ctx.Err(), response.Body.Close())
+			}
+			return response, err
+		}))
+		check(t, ep.Unregister(t.Context(), nil))
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: 30 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		if err := ep.Accept(ctx, nil); !errors.Is(err, context.Canceled) {
+			t.Fatal("Accept was not interrupted:", err)
+		}
+		if err := ep.Unregister(t.Context(), nil); err != nil {
+			t.Error("Unregister rejects the caller's own registration:", err)
+		}
+	})
+}
