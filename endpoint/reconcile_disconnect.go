@@ -235,11 +235,12 @@ func (s *removalState) handleSuccessor(r *run, owned *ownedEndpoint) (again bool
 	unused := registration.Status.registered() && now.endpoint.ConnectionStatus != privatelink.ConnectionStatusApproved
 	mine := registration.Status.registered() && registration.ID == owned.Registration || unused && owned.Registration == ""
 	sameInterface := owned.Interface != "" && strings.EqualFold(owned.Interface, lastSegment(now.endpoint.NetworkInterfaceID))
+	mayTarget := v.targets || now.ServiceGone || !now.service.identified()
 	switch {
-	case sameInterface && (uniqueInterface(owned.Interface) || v.targets && now.endpoint.SubnetID.Equal(owned.Spec.SubnetID)):
+	case sameInterface && (uniqueInterface(owned.Interface) || mayTarget && now.endpoint.SubnetID.Equal(owned.Spec.SubnetID)):
 		found, _ := describe(v.differences())
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it has changed since it was last reconciled: " + found)
-	case v.described(), now.ServiceGone && len(v.ofSpec) == 0:
+	case mayTarget && len(v.ofSpec) == 0:
 		s.warn("private endpoint " + r.resource() + " was not deleted, because it has been re-created since the last reconciliation. Delete it if it is not needed")
 	}
 	elsewhere := registration.Status.registered() && !v.targets && now.service.identified()

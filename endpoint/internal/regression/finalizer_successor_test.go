@@ -174,3 +174,36 @@ func TestResumedFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *test
 		})
 	}
 }
+
+// Reconcile re-creates an endpoint that was deleted in both clouds, and the response is lost. The spec
+// then gets another name. One call of the finalizer reads the service without its resource ID. Whichever
+// call that is, the finalizer deletes the re-created endpoint or warns about it.
+func TestFinalizerWarnsAboutARecreatedEndpointDespiteOneUnreadyService(t *testing.T) {
+	t.Parallel()
+	for wrong := range 8 {
+		bubble(t, fmt.Sprint("wrong call ", wrong), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			state := w.reconciled(w.Spec, "")
+			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			for len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				time.Sleep(time.Minute)
+				state = w.stateAfterOneCall(w.clientWithLostCreations(), w.Spec, state)
+			}
+			time.Sleep(time.Hour)
+			renamed := withAnotherName(w.Spec)
+			for call := 0; call <= wrong; call++ {
+				client := w.process()
+				if call == wrong {
+					client = w.clientWithOneUnreadyService()
+				}
+				result, err := client.ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
+				check(t, err)
+				state = result.State
+				time.Sleep(result.After)
+			}
+			result, err := w.finalized(renamed, state)
+			check(t, err)
+			w.wantNothingSilentlyLeft(result, err)
+		})
+	}
+}
