@@ -101,7 +101,9 @@ func (m *member) updateClaim() {
 		m.Paired = pairing{} // it belongs to the predecessor
 	}
 	v, first := now.verdict(m.spec), m.Owned.Group == ""
-	if m.created && (first || !v.exists) || v.adoptable() && (first || m.created || now.endpoint.shows(m.spec)) {
+	// An unconfirmed read that contradicts the claim may show the claimed endpoint's predecessor.
+	shown := now.endpoint.shows(m.spec) && (m.Action != ActionConfirm || now.endpoint.mayBe(m.Owned.Spec, ""))
+	if m.created && (first || !v.exists) || v.adoptable() && (first || m.created || shown) {
 		group, defaultID := now.service.NodeGroup.ID, m.service.defaultID
 		next := claim{Spec: m.spec, Group: group, Named: defaultID != "" && defaultID != group}
 		if c := now.endpoint.Connection; c.Status.registered() {

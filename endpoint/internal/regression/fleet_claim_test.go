@@ -198,3 +198,34 @@ func TestHalfFinishedRemovalContinuesAfterTheEndpointIsRecreated(t *testing.T) {
 		})
 	}
 }
+
+// A member is re-created in another subnet, and then gets its first spec back. One step still reads the
+// deleted endpoint. Remove must delete the endpoint that the fleet created in the second subnet.
+func TestRemoveAfterAStaleReadOfTheMembersPredecessor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		second := w.Spec
+		second.EndpointID = w.Spec.ID()
+		second.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
+		stale, fleet := w.rememberReady(), fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		fleet.Remove(w.Spec.ID())
+		check(t, fleet.Set(second))
+		w.stepUntil(fleet, func() bool { return w.deletions() > 0 })
+		stale.lagFor(115 * time.Second)
+		w.stepUntil(fleet, func() bool { return fleet.Members()[0].Endpoint.SubnetID.Equal(second.SubnetID) })
+		if !time.Now().Before(stale.until) {
+			t.Fatal("the re-creation took longer than reads may lag")
+		}
+		check(t, fleet.Set(w.Spec))
+		stepOnce(t, stale.process(), fleet)
+		finishSaved(t, w.Client, fleet)
+
+		fleet.Remove(w.Spec.ID())
+		finishSaved(t, w.Client, fleet)
+		if left := w.remains(); left != "" {
+			t.Errorf("%s remain, and the fleet reports %v", left, fleet.Members()[0].Err)
+		}
+	})
+}
