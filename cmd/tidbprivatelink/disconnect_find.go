@@ -175,8 +175,18 @@ func (n names) checkOverriddenDefaults(ctx context.Context, s *session, w wish, 
 func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scope names, why string) error {
 	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: scope.subscription, Name: spec.EndpointID.Name}
 	found := s.namesakes(ctx, spec.NodeGroup, other)
-	matches, _ := scope.partition(found.matching(spec))
 	inScope := slices.ContainsFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return scope.selects(e.ID.String()) })
+	if other.ResourceGroupName = scope.resourceGroup; scope.resourceGroup != "" && !inScope {
+		// A role that covers only resource groups can read the endpoint, but the list is denied or omits it.
+		azure, err := s.completed(ctx, other, privatelink.PrivateEndpoint{}, false)
+		if inScope = azure.ProvisioningState != ""; inScope {
+			found.endpoints = append(found.endpoints, azure)
+		}
+		if !errors.Is(err, endpoint.ErrPermission) {
+			found.azureErr = err
+		}
+	}
+	matches, _ := scope.partition(found.matching(spec))
 	unsearched := found.azureErr != nil && !absent(found.azureErr)
 	switch {
 	case ctx.Err() != nil:

@@ -663,3 +663,35 @@ func TestDisconnectKeepsAnAmbiguousEndpointIfTiDBCloudDeniesTheCheck(t *testing.
 		}
 	})
 }
+
+// The profile has a resource group and a subnet, but there is no default subscription. The user's
+// unregistered endpoint is in the profile's group, and another team's working endpoint with the same name
+// is in the subnet's group. The role covers both groups, but cannot list the subscription. The manual says
+// that disconnect deletes nothing if the profile's group has a matching endpoint or cannot be compared.
+func TestDisconnectSearchesTheProfileGroupIfTheSubscriptionCannotBeListed(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("mine", "eastus2")
+		theirs := f.connect(names{}, "orders")
+		f.connect(names{resourceGroup: "mine"}, "orders")
+		mine, err := names{resourceGroup: "mine"}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		f.unregister(mine)
+		subscription := f.s.defaults.subscription
+		f.s.defaults.subscription, f.s.defaults.resourceGroup = "", "mine"
+		if _, err := f.disconnect(names{}, "orders"); exitOf(err) != exitUsage {
+			t.Fatalf("got %v, want an error about the ambiguous name", err)
+		}
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: subscription + "/providers/Microsoft.Network/privateEndpoints",
+			Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1,
+		}))
+
+		_, err = f.disconnect(names{}, "orders")
+		if !errors.Is(err, endpoint.ErrPermission) {
+			f.refusal(err)
+		}
+		if !slices.Contains(f.inAzure("orders"), theirs) {
+			t.Errorf("the endpoint in the subnet's group was deleted, and %q remains", f.inAzure("orders"))
+		}
+	})
+}

@@ -19,6 +19,9 @@ func (f *fleetFile) identify(ctx context.Context, s *session) error {
 			problems.add(at, err)
 			return nil
 		}
+		if err == nil && strings.EqualFold(m.Cluster, s.defaults.cluster) {
+			s.defaults.cluster = id // so that the default node group still applies
+		}
 		m.Cluster = id
 		return err
 	}

@@ -124,3 +124,47 @@ func TestFleetWarnsOfAnEndpointThatAFailedReplacementUnregistered(t *testing.T) 
 		}
 	})
 }
+
+// Another tenant has an endpoint at the fleet's cluster, and Azure hides its subscription. Whichever
+// response Azure uses for that, pruning must delete the fleet's endpoint and warn about the subscription.
+func TestAnotherTenantsEndpointDoesNotStopPruning(t *testing.T) {
+	for code, status := range map[string]int{"InvalidAuthenticationTokenTenant": http.StatusUnauthorized, "SubscriptionNotFound": http.StatusNotFound} {
+		t.Run(code, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("a", "b"))
+				subscription := f.sim.AddSubscription(simulator.AzureRoleOwner)
+				theirs, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "partner", SubnetID: f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: subscription})})
+				f.check(err)
+				time.Sleep(time.Hour)
+				f.check(f.sim.InjectFault(simulator.Fault{Path: "/subscriptions/" + subscription + "/**", Kind: simulator.FaultKindRefuse, Status: status, Code: code, Times: -1}))
+
+				d, err := f.planFleet(shop("a")).apply(t.Context())
+				f.check(err)
+				if text := strings.Join(d.warnings, "\n"); len(f.inAzure("b")) > 0 || !strings.Contains(text, subscription) || strings.Contains(text, theirs) {
+					t.Errorf("got endpoints %q and warnings %q, want a deletion and only a warning about the subscription", f.inAzure("b"), d.warnings)
+				}
+			})
+		})
+	}
+}
+
+// The profile has a default cluster, saved by name, and a node group. An entry uses the same name. Its
+// node group must not depend on whether --cluster selects another cluster for the other entries.
+func TestClusterFlagDoesNotChangeTheNodeGroupOfAnEntryWithItsOwnCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		group, other := f.secondNodeGroup(), f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		cluster := f.s.clusterName(t.Context(), f.s.defaults.cluster)
+		for _, flag := range []string{"", other} {
+			f.s.defaults.cluster, f.s.defaults.nodeGroup = cluster, group
+			o := fleetOptions{names: names{cluster: flag}}
+			f.check(f.s.identify(t.Context(), &o.names))
+			file, err := parseFleet(strings.NewReader(shop("orders\n  cluster: " + cluster)))
+			f.check(err)
+			r, err := (&app{}).newFleetRun(t.Context(), f.s, file, o)
+			f.check(err)
+			if got := r.members[0].Spec.NodeGroup.ID; got != group {
+				t.Errorf("--cluster %q: got node group %q, want %s", flag, got, group)
+			}
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
@@ -66,6 +67,10 @@ func (v inventory) addAll(ctx context.Context, azure *privatelink.Client, group 
 // inaccessible reports whether Azure hides a resource from the caller, as it does for the
 // subscriptions of other teams and tenants.
 func inaccessible(err error) bool {
+	var response *azcore.ResponseError
+	if errors.As(err, &response) && response.ErrorCode == "SubscriptionNotFound" {
+		return true
+	}
 	return errors.Is(err, privatelink.ErrPermission) || errors.Is(err, privatelink.ErrAuthentication) || errors.Is(err, privatelink.ErrNotFound)
 }
 
