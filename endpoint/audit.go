@@ -64,7 +64,8 @@ func (c *Client) maxVerdictAge() time.Duration {
 // Audit lists each subscription in full and sends TiDB Cloud one request for each
 // cluster, two for each of its node groups, one to list the projects and one for each project, or more
 // where a list has several pages. The second look reads a node group's cluster, service and list again,
-// or each project's list for an endpoint of an unknown cluster.
+// or each project's list for an endpoint of an unknown cluster. For an endpoint that is not Approved, Audit also
+// reads the service of each node group outside the scope that lists it.
 //
 // A part of the scope that cannot be read is left out, with every conclusion that needs it, and
 // is named by an error that comes with the audit of the rest. The audit is nil only

@@ -89,10 +89,10 @@ func TestAuditAliases(t *testing.T) {
 	registered, other := endpoint("registered", alias), endpoint("other", strings.ToUpper(alias[:3])+alias[3:])
 	a.learn([]Connection{{EndpointID: strings.ToUpper(registered.ID.String()), NodeGroup: group, Status: StatusPending}})
 	a.learnAliases(map[string]privatelink.PrivateEndpoint{strings.ToLower(registered.ID.String()): registered, "other": other})
-	if seen, ok := a.see(registered); !ok || !seen.verdict().targets || seen.service.NodeGroup != group || seen.endpoint.Connection.Status != StatusPending {
+	if seen, ok := a.see(t.Context(), registered); !ok || !seen.verdict().targets || seen.service.NodeGroup != group || seen.endpoint.Connection.Status != StatusPending {
 		t.Errorf("registered: %+v, %v", seen, ok)
 	}
-	seen, ok := a.see(other)
+	seen, ok := a.see(t.Context(), other)
 	if f := seen.judge(); !ok || f.Kind != FindingKindNotRegistered || f.SafeToDelete != nil || !strings.Contains(f.Advice.String(), "find out whether the alias ") {
 		t.Errorf("the same alias: %v, %+v", ok, f)
 	}
@@ -101,7 +101,7 @@ func TestAuditAliases(t *testing.T) {
 		"another alias":   endpoint("foreign", strings.Replace(alias, "a", "b", 1)),
 		"storage account": endpoint("storage", "/subscriptions/s/resourceGroups/g/providers/Microsoft.Storage/storageAccounts/a"),
 	} {
-		if seen, ok := a.see(e); ok {
+		if seen, ok := a.see(t.Context(), e); ok {
 			t.Errorf("%s leads to TiDB Cloud: %+v", name, seen)
 		}
 	}

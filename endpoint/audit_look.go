@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -26,6 +25,9 @@ type auditing struct {
 	connections   byEndpoint
 	relisted      map[NodeGroupID]connectionList // for the second reads
 	rereads       cache                          // the second read of each endpoint service and project
+	firstReads    cache                          // the endpoint services of node groups outside the scope
+	// allProjects means that projects contains every project that the API key can see.
+	allProjects bool
 	// unlisted means that a failed request may hide the registrations of an unknown service.
 	unlisted bool
 
@@ -47,8 +49,9 @@ func (a *auditing) look(ctx context.Context, subscriptions, clusters []string) {
 		a.problem(a.lookAtCluster(ctx, cluster))
 	}
 	earlier := len(a.problems)
+	unread := slices.ContainsFunc(a.problems, func(err error) bool { return !errors.Is(err, ErrNotFound) })
 	a.lookElsewhere(ctx)
-	a.unlisted = len(a.problems) > earlier
+	a.unlisted = len(a.problems) > earlier || unread && !a.allProjects
 	endpoints := map[string]privatelink.PrivateEndpoint{} // by ID in lower case
 	for _, subscription := range subscriptions {
 		found, err := a.list(ctx, subscription)
@@ -62,7 +65,7 @@ func (a *auditing) look(ctx context.Context, subscriptions, clusters []string) {
 	missing := a.readRegistered(ctx, endpoints)
 	a.learnAliases(endpoints)
 	for _, key := range slices.Sorted(maps.Keys(endpoints)) {
-		if found, ok := a.see(endpoints[key]); ok {
+		if found, ok := a.see(ctx, endpoints[key]); ok {
 			a.found = append(a.found, found)
 		}
 	}
@@ -219,6 +222,7 @@ func (a *auditing) listProjects(ctx context.Context) error {
 		return nil // no cluster could be read, which has already been reported
 	}
 	ids, err := a.client.projectIDs(ctx)
+	a.allProjects = len(ids) > 0
 	for _, id := range ids {
 		delete(a.projects, "") // the default project is among those listed
 		a.projects[id] = true
@@ -269,7 +273,7 @@ func subscriptionOf(id string) string {
 
 // see joins what both clouds say of a private endpoint, and reports whether the
 // endpoint leads to TiDB Cloud.
-func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
+func (a *auditing) see(ctx context.Context, endpoint privatelink.PrivateEndpoint) (audited, bool) {
 	listed := a.connections[strings.ToLower(endpoint.ID.String())]
 	for _, connection := range endpoint.Connections {
 		service, known := a.services[strings.ToLower(connection.ServiceID)]
@@ -282,7 +286,10 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 			}
 			// The service of a cluster outside the scope is unknown, so its registration may be a leftover.
 			broken := c.Status == StatusFailed || EndpointSnapshot{PrivateIPAddress: endpoint.PrivateIPAddress, Connection: c}.addressesDiffer()
-			return a.groups[c.NodeGroup].identified() || broken && connection.Status == privatelink.ConnectionStatusApproved
+			if a.inScope(c) || connection.Status == privatelink.ConnectionStatusApproved {
+				return a.groups[c.NodeGroup].identified() || broken && connection.Status == privatelink.ConnectionStatusApproved
+			}
+			return a.servesAnother(ctx, &a.firstReads, c.NodeGroup, connection.ServiceID)
 		}))
 		if !known && a.unlisted && here.ID == "" {
 			continue
@@ -293,80 +300,4 @@ func (a *auditing) see(endpoint privatelink.PrivateEndpoint) (audited, bool) {
 		return pairUp(endpoint, service, here), true
 	}
 	return audited{}, false
-}
-
-// reread looks at one endpoint again, in both clouds.
-func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
-	if group := first.service.NodeGroup; group != (NodeGroupID{}) && (first.reusedFor != "" || first.inAzure()) {
-		// These conclusions also depend on the service's resource ID.
-		service, err := cached(&a.rereads, group, func() (*EndpointService, error) { return a.client.findService(ctx, group) })
-		if err != nil {
-			return first, err
-		}
-		if !strings.EqualFold(service.Snapshot().ResourceID, first.service.ResourceID) {
-			return first, errors.New("two reads of the endpoint service returned different resource IDs")
-		}
-	}
-	id, err := privatelink.ParsePrivateEndpointID(first.id)
-	if err != nil {
-		return audited{}, err
-	}
-	// Azure is read first, because throttling can delay that read by minutes.
-	azure, err := a.client.azure.GetPrivateEndpoint(ctx, id, nil)
-	if err != nil && !errors.Is(err, privatelink.ErrNotFound) {
-		return audited{}, err
-	}
-	var connection Connection
-	if group := first.service.NodeGroup; group != (NodeGroupID{}) {
-		list := a.recentList(ctx, group)
-		if list.err != nil {
-			return audited{}, list.err
-		}
-		connection = best(list.connections[strings.ToLower(first.id)])
-	} else if err := a.requireNoNewRegistration(ctx, strings.ToLower(first.id)); err != nil {
-		return audited{}, err
-	}
-	second := pairUp(azure, first.service, connection)
-	second.id = first.id
-	return second, nil
-}
-
-// requireNoNewRegistration returns an error if a second list of the projects shows a registration of
-// an endpoint that the first list omitted.
-func (a *auditing) requireNoNewRegistration(ctx context.Context, key string) error {
-	for _, project := range slices.Sorted(maps.Keys(a.projects)) {
-		listed, err := a.client.listProject(ctx, &a.rereads, project)
-		if err != nil && !errors.Is(err, ErrPermission) {
-			return err
-		}
-		for _, c := range listed[key] {
-			if c.Status.registered() && !slices.ContainsFunc(a.connections[key], func(first Connection) bool { return first.ID == c.ID }) {
-				return errors.New("the endpoint has registration " + c.ID + " with " + c.NodeGroup.String() + ", which the first read did not show")
-			}
-		}
-	}
-	return nil
-}
-
-// maxListAge is how long the second reads of several endpoints share one list of connections.
-const maxListAge = 30 * time.Second
-
-// connectionList is the result of listing a node group's connections.
-type connectionList struct {
-	connections       byEndpoint
-	err               error
-	started, finished time.Time
-}
-
-// recentList returns a list that is at most maxListAge old. A failure is kept for the rest of the
-// audit, so that each endpoint does not repeat it.
-func (a *auditing) recentList(ctx context.Context, group NodeGroupID) connectionList {
-	list, ok := a.relisted[group]
-	if !ok || list.err == nil && time.Since(list.finished) > maxListAge {
-		list.started = time.Now()
-		list.connections, list.err = a.client.listByEndpoint(ctx, group, "")
-		list.finished = time.Now()
-		a.relisted[group] = list
-	}
-	return list
 }

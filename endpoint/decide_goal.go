@@ -59,7 +59,7 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved || now.retired()
 	case action == ActionUnregister && g.registrationOnly && !g.removes:
 		// A registration that the caller has not seen may belong to a successor that Azure does not show correctly.
-		return now.endpoint.Connection.ID != now.recorded && (now.recorded != "" || !now.verdict(Spec{}).targets)
+		return now.endpoint.Connection.ID != now.recorded
 	case action == ActionUnregister:
 		// After the run has deleted the private endpoint, or proved it gone, its registration follows
 		// at once.

@@ -271,3 +271,38 @@ func TestUnregisterSparesANeighborWhileAzureShowsThePredecessor(t *testing.T) {
 		}
 	})
 }
+
+// An Endpoint knows no registration, because it was refreshed after Unregister or was never accepted. Another team
+// deletes the private endpoint, creates one with its name in another subnet and registers that with another IP
+// address. Azure's reads still show the old endpoint. Unregister must spare the new registration.
+func TestUnregisterWithoutAKnownRegistrationSparesANeighborWhileAzureLags(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"refreshed after Unregister", "never accepted"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			var ep *endpoint.Endpoint
+			if name == "never accepted" {
+				w.createInAzure(w.Spec, w.ServiceID)
+				ep = w.handle(w.Client)
+			} else {
+				w.connect(w.Spec)
+				ep = w.handle(w.Client)
+				check(t, ep.Unregister(t.Context(), nil))
+				check(t, ep.Refresh(t.Context(), nil))
+			}
+			theirs := w.Spec
+			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, Steady: true}))
+			time.Sleep(time.Hour)
+			_, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
+			check(t, err)
+			time.Sleep(30 * time.Second)
+			registration := w.connectByHand(theirs)
+			err = ep.Unregister(t.Context(), nil)
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if time.Sleep(time.Hour); w.stateOf(registration) != "ACTIVE" {
+				t.Errorf("Unregister returns %v, and has deleted the registration of another subnet's endpoint", err)
+			}
+		})
+	}
+}

@@ -395,3 +395,25 @@ func TestUnregisterAfterAnInterruptedAcceptOfARecreatedEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is DISCOVERED when it is obtained, and Accept fails during an outage. The caller rolls back. As without
+// that Accept, Unregister must delete the entry, and must not succeed while it is listed.
+func TestUnregisterOfADiscoveredEndpointAfterAFailedAccept(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		ep := w.handle(w.Client)
+		entry := ep.Snapshot().Connection.ID
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodPost, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		if err := ep.Accept(t.Context(), nil); !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("Accept does not report the outage:", err)
+		}
+		w.Simulator.ClearFaults()
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.stateOf(entry) != "" {
+			t.Error("Unregister succeeds, but the entry is still", w.stateOf(entry))
+		}
+	})
+}
