@@ -1,7 +1,11 @@
 package regression
 
 import (
+	"bytes"
 	"errors"
+	"io"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -88,4 +92,75 @@ func TestRemoveDuringACleanupStillRemovesTheCurrentSpec(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Azure fails every creation. The spec then moves to another cluster and to a subnet that does not exist.
+// A neighbor connects the name to the first cluster from another subnet. TiDB Cloud shows that cluster's
+// service without its resource ID during the cleanup, which must leave the neighbor's connection alone.
+func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
+	t.Parallel()
+	start := func(t *testing.T) (w testbed, moved, neighbor endpoint.Spec) {
+		w = newTestbed(t, simulator.Options{})
+		moved, _ = w.another(simulator.Cluster{})
+		w.activeService(moved)
+		moved.SubnetID.Name = "missing"
+		neighbor = w.Spec
+		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
+		w.refuseCreations()
+		return w, moved, neighbor
+	}
+	bubble(t, "finalizer", func(t *testing.T) {
+		w, moved, neighbor := start(t)
+		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "")
+		w.Simulator.ClearFaults()
+		for range 3 {
+			state = w.callUntilError((*endpoint.Client).Reconcile, moved, state)
+			time.Sleep(time.Hour)
+		}
+		theirs := w.connect(neighbor)
+		client := w.clientWithoutTheServiceID(theirs.ServiceID)
+		for range 100 {
+			result, err := client.ReconcileDisconnect(t.Context(), moved, &endpoint.ReconcileOptions{State: state})
+			if errors.Is(err, endpoint.CodeNotReady) {
+				break
+			}
+			if check(t, err); result.Action == endpoint.ActionNone {
+				break
+			}
+			state = result.State
+			time.Sleep(result.After)
+		}
+		if !w.works(theirs) {
+			t.Error("the finalizer has deleted the registration of a neighbor's working endpoint")
+		}
+	})
+	bubble(t, "fleet", func(t *testing.T) {
+		w, moved, neighbor := start(t)
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.Client, fleet)
+		w.Simulator.ClearFaults()
+		time.Sleep(time.Hour)
+		check(t, fleet.Set(moved))
+		finishSaved(t, w.Client, fleet)
+		theirs := w.connect(neighbor)
+		fleet.LookNow()
+		finishSaved(t, w.clientWithoutTheServiceID(theirs.ServiceID), fleet)
+		if !w.works(theirs) {
+			t.Error("the fleet has deleted the registration of a neighbor's working endpoint")
+		}
+	})
+}
+
+// clientWithoutTheServiceID returns a client to which TiDB Cloud does not show the resource ID of a service.
+func (w testbed) clientWithoutTheServiceID(id string) *endpoint.Client {
+	return w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+		response, err := w.Simulator.Do(r)
+		if err != nil || !strings.HasSuffix(r.URL.Path, "/privateLinkService") {
+			return response, err
+		}
+		body, err := io.ReadAll(response.Body)
+		body = bytes.ReplaceAll(body, []byte(id), nil)
+		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+		return response, err
+	})
 }
