@@ -15,7 +15,8 @@ type CreateEndpointOptions struct {
 // CreateEndpoint takes step 2: it creates the private endpoint of the spec and waits
 // until Azure has provisioned it. It adopts an endpoint that exists and waits for one
 // that another program is creating; one that connects elsewhere or is in another
-// region gives an error that matches [ErrMismatch]. A service that is not ACTIVE gives an error, after looks for
+// region gives an error that matches [ErrMismatch]. It also adopts a Rejected or Disconnected
+// endpoint, which [Endpoint.Accept] then reports as unusable. A service that is not ACTIVE gives an error, after looks for
 // [ClientOptions].ConfirmAfter.
 //
 // If the context ends first, call again to go on: nothing is undone.

@@ -1,6 +1,7 @@
 package endpoint
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"time"
@@ -87,6 +88,12 @@ func (c *Client) confirmAfter() time.Duration {
 		return c.options.ConfirmAfter
 	}
 	return defaultConfirmAfter
+}
+
+// hurried reports whether the deadline of a call may leave no time for a confirmation.
+func (c *Client) hurried(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ok && time.Until(deadline) < 2*c.confirmAfter()
 }
 
 // retryPause returns how long to wait after a rejected request, before the read that precedes the retry.

@@ -69,9 +69,10 @@ type UnregisterOptions struct {
 // discovered since then is left alone, so that it can be accepted.
 //
 // If TiDB Cloud does not list a registration, there is nothing to do. Because the list may be stale,
-// Unregister first confirms that over [ClientOptions].ConfirmAfter if the endpoint was last seen
-// registered, or if its connection in Azure is Pending or Approved. Once TiDB Cloud has accepted the
-// deletion, one stale or wrong read can end the wait before that deletion has finished.
+// Unregister first confirms that over [ClientOptions].ConfirmAfter. If the deadline is less than twice
+// ConfirmAfter away, it confirms only if a read has shown a registration or a Pending or Approved
+// connection, so stale reads of both clouds can hide a new registration. Once TiDB Cloud has accepted
+// the deletion, one stale or wrong read can end the wait before that deletion has finished.
 //
 // Unregister deletes only a registration in the node group of the service that returned the Endpoint, and
 // success says nothing about other node groups. If the private endpoint connected to another service when it

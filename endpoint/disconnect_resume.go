@@ -60,7 +60,7 @@ func (r *run) continueRemoval(ctx context.Context) {
 	m := earlier.memory
 	r.Shown, r.history = m.Shown, earlier.history
 	// Earlier reads cannot show what happened between the calls, so a call that has the time confirms again.
-	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 2*r.client.confirmAfter() {
+	if r.client.hurried(ctx) {
 		m.adjustClock(earlier.stopped, earlier.due, time.Now())
 		r.Doubt, r.Refused, r.changes, r.ReadOnly = m.Doubt, m.Refused, m.changes, m.ReadOnly
 	}

@@ -119,8 +119,9 @@ func (id identity) restrict(g goal) goal {
 		accepting := e.Connection.Status == StatusPending || e.Connection.Status == StatusDiscovered
 		inUse := own && (e.ConnectionStatus == privatelink.ConnectionStatusApproved || accepting && !g.removes)
 		unused := now.service.identified() && !v.targets || v.defect == defectOutdated && len(v.ofSpec) == 0
+		unregistered := err == nil && (action == ActionNone || action == ActionUnregister && e.Connection.Status == StatusDiscovered)
 		switch {
-		case !g.keeps && action == ActionNone && err == nil && id.atOtherService(now):
+		case !g.keeps && unregistered && id.atOtherService(now):
 			return ActionNone, id.otherService(now)
 		case !v.exists, g.registrationOnly && (action != ActionUnregister || own && (!inUse || len(v.ofSpec) == 0) || unused):
 		case len(v.ofSpec) > 0 && !g.removes: // a removal has its own check

@@ -14,7 +14,8 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	known, last, start := e.beginCall(), e.Snapshot(), time.Now()
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if goal.registrationOnly {
-		run.recorded, run.Unproven = known.registration, known.registered || last.Connection.Status.registered() || last.alive()
+		run.recorded = known.registration
+		run.Unproven = !run.client.hurried(ctx) || known.registered || last.Connection.Status.registered() || last.alive()
 		first := e.Snapshot()
 		if time.Since(start) > run.client.confirmAfter() {
 			first = last // the endpoint may have been replaced during that read

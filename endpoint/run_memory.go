@@ -79,7 +79,7 @@ type changes struct {
 	// Unproven means that the reads after the deletion may hide that it failed, so its success must be
 	// confirmed. A stale read can be older than a Pending or re-created endpoint, and only one read
 	// follows the deletion of an endpoint that has no registration. For Unregister, it means that a
-	// registration or a live connection has been seen.
+	// list without a registration must be confirmed.
 	Unproven bool `json:",omitempty"`
 	// Replacing means that the endpoint is being deleted in order to be created again.
 	Replacing bool `json:",omitempty"`

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -213,4 +214,40 @@ func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
 			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
 		}
 	})
+}
+
+// An endpoint that was never accepted is moved to a cluster's second node group and accepted there. The caller names
+// only the cluster, and a stale list of the default node group still shows the endpoint as DISCOVERED. TiDB Cloud
+// responds to one deletion with status 503. No read shows a registration in this node group and nothing is
+// deleted, so Unregister must report the mismatch, as it does without the 503.
+func TestUnregisterThroughTheFormerNodeGroupAfterAFailedDeletion(t *testing.T) {
+	t.Parallel()
+	for _, outage := range []bool{false, true} {
+		bubble(t, fmt.Sprint("outage ", outage), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
+			moved := w.Spec
+			moved.NodeGroup.ID = w.addNodeGroup()
+			time.Sleep(time.Hour)
+			second, err := w.process().Service(t.Context(), moved.NodeGroup, nil)
+			check(t, err)
+			target, err := privatelink.ParsePrivateLinkServiceID(second.Snapshot().ResourceID)
+			check(t, err)
+			w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			w.deleteInAzure(w.Spec.EndpointID)
+			registration := w.register(moved, w.createInAzure(moved, target).PrivateIPAddress)
+			ep := w.handle(w.Client)
+			if status := ep.Snapshot().Connection.Status; status != endpoint.StatusDiscovered {
+				t.Fatal("the stale list shows the endpoint as", status)
+			}
+			if outage {
+				w.failNextUnregistration()
+			}
+			err = ep.Unregister(t.Context(), nil)
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+				t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+			}
+		})
+	}
 }

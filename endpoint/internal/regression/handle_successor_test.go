@@ -199,10 +199,10 @@ func TestUnregisterAfterAThrottledAcceptSparesANeighbor(t *testing.T) {
 	}
 }
 
-// An endpoint is registered again and deleted in Azure after its Endpoint was unregistered. A second Unregister
-// sees the new registration, and then reads a replica that is older than it. It must not report success
+// An endpoint is registered again and deleted in Azure after its Endpoint was unregistered. Any read of a second
+// Unregister may come from a replica that is older than the new registration. It must not report success
 // while the registration remains.
-func TestUnregisterRemembersARegistrationThatItHasSeen(t *testing.T) {
+func TestUnregisterFindsARegistrationThatSomeReadsMiss(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(12) {
 		bubble(t, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
@@ -214,13 +214,10 @@ func TestUnregisterRemembersARegistrationThatItHasSeen(t *testing.T) {
 			time.Sleep(time.Hour)
 			w.connectByHand(w.Spec)
 			w.deleteInAzure(w.Spec.EndpointID)
-			done := make(chan error, 1)
-			go func() { done <- ep.Unregister(t.Context(), nil) }()
-			time.Sleep(time.Second)
-			status := ep.Snapshot().Connection.Status
-			check(t, <-done)
-			if time.Sleep(time.Hour); !status.Acceptable() && w.registrations() > 0 {
-				t.Errorf("Unregister has seen the registration as %s and succeeds, but this remains: %s", status, w.remains())
+			err = ep.Unregister(t.Context(), nil)
+			wantNilOr(t, err, endpoint.ErrMismatch)
+			if time.Sleep(time.Hour); err == nil && w.registrations() > 0 {
+				t.Error("Unregister succeeds, but this remains:", w.remains())
 			}
 		})
 	}

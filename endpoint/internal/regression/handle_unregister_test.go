@@ -417,3 +417,59 @@ func TestUnregisterOfADiscoveredEndpointAfterAFailedAccept(t *testing.T) {
 		}
 	})
 }
+
+// An endpoint is deleted. An hour later, the caller creates it again in the portal, accepts it in the console, and
+// rolls back with the Endpoint that it has kept. Both clouds' reads lag by a minute. The connection in Azure is
+// Pending, so Unregister must not succeed while the registration remains.
+func TestUnregisterOfARecreatedEndpointWhileBothCloudsLag(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		ep := w.handle(w.Client)
+		check(t, ep.Delete(t.Context(), nil)) //nolint:staticcheck // deprecated, but still supported
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
+		time.Sleep(time.Hour)
+		registration := w.connectByHand(w.Spec)
+		err := ep.Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+		}
+	})
+}
+
+// A Disconnected endpoint without a registration is replaced in the portal and accepted in the console, while both
+// clouds' reads lag by 100 seconds. The caller then gets the endpoint and unregisters it. The connection in Azure is
+// Pending, so Unregister must not succeed while the registration remains.
+func TestUnregisterOfAReplacementWhileReadsShowItsPredecessor(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		w.connect(w.Spec)
+		w.unregister()
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, TiDBCloud: 100 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		w.deleteInAzure(w.Spec.EndpointID)
+		registration := w.connectByHand(w.Spec)
+		err := w.handle(w.Client).Unregister(t.Context(), nil)
+		wantNilOr(t, err, endpoint.ErrMismatch)
+		if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+			t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+		}
+	})
+}
+
+// A repeated Unregister has nothing to do. It must not fail because its deadline leaves no time to confirm that.
+func TestRepeatedUnregisterSucceedsWithinAShortDeadline(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		check(t, err)
+		check(t, ep.Unregister(t.Context(), nil))
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		defer cancel()
+		check(t, ep.Unregister(ctx, nil))
+	})
+}
