@@ -62,3 +62,44 @@ func TestDeleteAtAllClustersWarnsIfTheDefaultProjectIsDenied(t *testing.T) {
 		}
 	})
 }
+
+// A fleet's cluster is outside the default project, and an endpoint that has left the file is in another
+// subscription. TiDB Cloud answers one read of the cluster with 404. --delete must delete that endpoint, fail or warn.
+func TestDeleteSearchesTheClustersProjectAfterOneNotFound(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.check(f.sim.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{DefaultProjectOnly: true}))
+		cluster := f.sim.AddCluster(simulator.Cluster{ProjectID: f.sim.AddProject("shop")}).ClusterID
+		header := "defaults: {cluster: '" + cluster + "'}\n"
+		f.applyWithoutPruning(header + shop("a", "b\n  subnet: "+f.subnetInNewSubscription()))
+		time.Sleep(time.Hour)
+		file, err := parseFleet(strings.NewReader(header + shop("a")))
+		f.check(err)
+		f = f.another()
+		plan := func() *fleetRun {
+			r, err := (&app{}).newFleetRun(t.Context(), f.s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
+			f.check(err)
+			return r
+		}
+		if n := plan().deletions.Deletions(); n != 2 {
+			t.Fatalf("got %d deletions without the fault, want 2", n)
+		}
+		f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "clusters/" + cluster, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004"}))
+
+		d, err := plan().apply(t.Context())
+		if f.check(err); len(f.inAzure("b")) > 0 && len(d.warnings) == 0 {
+			t.Errorf("--delete succeeded without a warning, but %s remains: %q", f.inAzure("b"), d.rows)
+		}
+	})
+}
+
+// One list of the other clusters' registrations fails with 404, which does not prove that they have none.
+func TestLeftoversReportAListThatWasNotFound(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		spec, err := names{}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		f.check(f.sim.InjectFault(simulator.Fault{Path: "/v1beta1/clusters/-/**", Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004"}))
+		if l := f.s.searchAgain(t.Context(), deletion{spec: spec}, true); !l.incomplete || len(l.warnings) != 1 {
+			t.Errorf("got %+v, want a warning about the failed search", l)
+		}
+	})
+}

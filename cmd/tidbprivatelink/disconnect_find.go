@@ -136,12 +136,13 @@ func (s *session) checkClusterGone(ctx context.Context, group endpoint.NodeGroup
 }
 
 // checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.
-// A denied list is only a warning, because a narrow role can delete an endpoint without it.
+// A denied list or a subscription of another tenant is only a warning, because a narrow role can delete
+// an endpoint without the list.
 func (s *session) checkSearched(id privatelink.PrivateEndpointID, candidate string, listErr error) error {
 	switch {
-	case listErr == nil || errors.Is(listErr, endpoint.ErrNotFound):
+	case listErr == nil:
 		return nil
-	case errors.Is(listErr, endpoint.ErrPermission):
+	case errors.Is(listErr, endpoint.ErrPermission), errors.Is(listErr, endpoint.ErrNotFound) && !absent(listErr):
 		s.warnOfUnsearched(id, candidate)
 		return nil
 	}
@@ -171,7 +172,7 @@ func (n names) checkOverriddenDefaults(ctx context.Context, s *session, w wish, 
 }
 
 // checkUnambiguous returns an error if scope has a matching endpoint with the name in spec. why explains
-// that the user may mean that scope.
+// that the user may mean that scope. It passes without a warning only if both clouds were read.
 func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scope names, why string) error {
 	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: scope.subscription, Name: spec.EndpointID.Name}
 	found := s.namesakes(ctx, spec.NodeGroup, other)
@@ -182,23 +183,24 @@ func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scop
 		if inScope = azure.ProvisioningState != ""; inScope {
 			found.endpoints = append(found.endpoints, azure)
 		}
-		if !errors.Is(err, endpoint.ErrPermission) {
+		if found.azureErr == nil || !errors.Is(err, endpoint.ErrPermission) {
 			found.azureErr = err
 		}
 	}
 	matches, _ := scope.partition(found.matching(spec))
-	unsearched := found.azureErr != nil && !absent(found.azureErr)
 	switch {
 	case ctx.Err() != nil:
 		return searchFailed(other.Name, ctx.Err())
 	case len(matches) > 0:
 		return misused("the name %q refers to %s, but %s, which has %s; pass the resource ID of the endpoint to delete", other.Name, selected, why, strings.Join(matches, " and "))
-	case errors.Is(found.azureErr, endpoint.ErrTemporary):
+	case errors.Is(found.azureErr, endpoint.ErrTemporary), absent(found.azureErr): // an empty list is not a 404
 		return searchFailed(other.Name, found.azureErr)
-	case errors.Is(found.tidbErr, endpoint.ErrTemporary) && unsearched, found.tidbErr != nil && !errors.Is(found.tidbErr, endpoint.ErrNotFound) && inScope:
+	case errors.Is(found.tidbErr, endpoint.ErrTemporary), found.tidbErr != nil && inScope:
 		return searchFailed(other.Name, found.tidbErr)
-	case unsearched: // the credential need not work in a subscription that the command does not use
+	case found.azureErr != nil: // the credential need not work in a subscription that the command does not use
 		s.warnOfUnsearched(other, selected.String())
+	case found.tidbErr != nil: // the cluster may have been deleted
+		s.warn(fmt.Sprintf("selected %s, but %s, and TiDB Cloud could not be searched for another endpoint named %s (error code %s); to select an endpoint unambiguously, pass its resource ID", selected, why, other.Name, errorCode(found.tidbErr)))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -151,4 +152,100 @@ func TestIgnoredProfileResourceGroupIsReported(t *testing.T) {
 		}
 		wantWarnings("disconnect --resource-group", 0)
 	})
+}
+
+// The default subscription and the subscription of the profile's subnet both have a working endpoint named
+// orders. TiDB Cloud answers one request of the comparison with 404. The command must delete neither endpoint.
+func TestDisconnectKeepsAnAmbiguousEndpointAfterOneNotFoundFromTiDBCloud(t *testing.T) {
+	for _, path := range []string{"privateLinkService", "privateEndpointConnections"} {
+		t.Run(path, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{}, "orders")
+				f.s.defaults.subnet = f.subnetInNewSubscription()
+				selected := f.connect(names{}, "orders")
+				time.Sleep(time.Hour)
+				defaults := f.s.defaults
+				f = f.another()
+				f.s.defaults = defaults
+				var printed []string
+				f.s.warn = func(text string) { printed = append(printed, text) }
+				f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: path, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004"}))
+
+				warnings, err := f.disconnect(names{}, "orders")
+				if f.refusal(err); len(f.inAzure("orders")) != 2 {
+					t.Errorf("%s was deleted; got error %v and warnings %q", selected, err, append(printed, warnings...))
+				}
+			})
+		})
+	}
+}
+
+// The profile's resource group and the subnet's group both have a working endpoint named orders. The role
+// cannot read the profile's group, so Azure's list omits that endpoint and only TiDB Cloud can show it.
+// TiDB Cloud fails one request and its retries. The command must delete nothing.
+func TestDisconnectKeepsAnAmbiguousEndpointIfNeitherCloudCanShowTheOther(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("mine", "eastus2")
+		theirs := f.connect(names{}, "orders")
+		f.connect(names{resourceGroup: "mine"}, "orders")
+		time.Sleep(time.Hour)
+		const endpoints = "/providers/Microsoft.Network/privateEndpoints"
+		subscription := f.s.defaults.subscription
+		f.check(f.sim.InjectFault(simulator.Fault{
+			Path: "resourceGroups/mine" + endpoints + "/*", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1,
+		}))
+		f = f.through(func(req *http.Request) { // the simulator does not filter lists by role
+			if prefix, ok := strings.CutSuffix(req.URL.Path, subscription+endpoints); ok {
+				req.URL.Path = prefix + subscription + "/resourceGroups/" + worldGroup + endpoints
+			}
+		})
+		f.s.defaults.subscription, f.s.defaults.resourceGroup = "", "mine"
+		f.s.warn = func(string) {}
+		if _, err := f.disconnect(names{}, "orders"); exitOf(err) != exitUsage {
+			t.Fatalf("got %v, want an error about the ambiguous name", err)
+		}
+		var printed []string
+		f.s.warn = func(text string) { printed = append(printed, text) }
+		f.check(f.sim.InjectFault(simulator.Fault{Path: "privateLinkService", Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: 4}))
+
+		warnings, err := f.disconnect(names{}, "orders")
+		if !errors.Is(err, endpoint.ErrTemporary) {
+			f.refusal(err)
+		}
+		if !slices.Contains(f.inAzure("orders"), theirs) {
+			t.Errorf("%s was deleted; got error %v and warnings %q", theirs, err, append(printed, warnings...))
+		}
+	})
+}
+
+// The default subscription has an unregistered endpoint named orders, and another team has a working one.
+// Azure answers one list of the default subscription with 404. The command must fail or warn.
+func TestDisconnectByNameDoesNotResolveAnAmbiguityAfterOneNotFoundFromAzure(t *testing.T) {
+	for _, code := range []string{"NotFound", "ResourceNotFound"} {
+		t.Run(code, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				theirs, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: f.subnetInNewSubscription()})
+				f.check(err)
+				f.connect(names{}, "orders")
+				mine, err := names{}.newSpec(f.s.defaults, wish{}, "orders")
+				f.check(err)
+				f.unregister(mine)
+				f.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+				if _, err := f.disconnect(names{}, "orders"); exitOf(err) != exitUsage {
+					t.Fatalf("got %v, want an error about the ambiguous name", err)
+				}
+				var printed []string
+				f.s.warn = func(text string) { printed = append(printed, text) }
+				f.check(f.sim.InjectFault(simulator.Fault{
+					Method: http.MethodGet, Path: f.s.defaults.subscription + "/providers/Microsoft.Network/privateEndpoints",
+					Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: code,
+				}))
+
+				warnings, err := f.disconnect(names{}, "orders")
+				if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) && len(printed)+len(warnings) == 0 {
+					t.Errorf("the other team's endpoint was deleted without a warning, and Azure now has %q", f.inAzure("orders"))
+				}
+			})
+		})
+	}
 }

@@ -46,9 +46,9 @@ func (l *leftovers) warn(format string, args ...any) {
 	}
 }
 
-// failed records that a place could not be searched. A place that does not exist is empty.
+// failed records that a place could not be searched.
 func (l *leftovers) failed(err error, place, remedy string) {
-	if err != nil && !absent(err) {
+	if err != nil {
 		l.incomplete = true
 		l.warn("%s could not be searched (error code %s); %s", place, errorCode(err), remedy)
 	}
@@ -59,16 +59,19 @@ func (l *leftovers) failed(err error, place, remedy string) {
 // and clusters.
 func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatelink.PrivateEndpointID, found namesakes, byName bool) (l leftovers) {
 	const inOtherGroup = "if the endpoint is in another resource group, pass its resource ID"
+	groupMissing := errors.Is(found.tidbErr, endpoint.ErrNotFound)
 	if id.SubscriptionID == "" {
 		l.warn("Azure was not searched; to check Azure too, pass the endpoint's resource ID, or add --subscription and --resource-group")
-	} else if errors.Is(found.tidbErr, endpoint.ErrNotFound) {
+	} else if groupMissing {
 		l.warn("TiDB Cloud did not find cluster %s or its node group; if its endpoint is not in subscription %s, pass the endpoint's resource ID", spec.NodeGroup.Cluster, id.SubscriptionID)
 	}
 	l.failed(found.azureErr, "subscription "+id.SubscriptionID, inOtherGroup)
-	l.failed(found.tidbErr, "the selected node group", inOtherGroup)
+	if !groupMissing {
+		l.failed(found.tidbErr, "the selected node group", inOtherGroup)
+	}
 	selected := endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster, ID: cmp.Or(spec.NodeGroup.ID, found.service.NodeGroup.ID)}
 	var reported []string
-	for _, c := range slices.Concat(found.registrations, s.otherRegistrations(ctx, selected, &l)) {
+	for _, c := range slices.Concat(found.registrations, s.otherRegistrations(ctx, selected, groupMissing, &l)) {
 		sameID := strings.EqualFold(c.EndpointID, spec.EndpointID.String())
 		if !strings.EqualFold(lastSegment(c.EndpointID), id.Name) || sameID && c.NodeGroup == selected {
 			continue
@@ -97,11 +100,14 @@ func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatel
 // otherRegistrations returns the registrations at every node group but the selected one, and records
 // failures in l. It lists the cluster's node groups one by one, because a narrow API key may not list
 // all clusters.
-func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, l *leftovers) []endpoint.Connection {
+func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, groupMissing bool, l *leftovers) []endpoint.Connection {
 	all, err := s.everywhere(ctx)
 	l.failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
 	all = slices.DeleteFunc(all, func(c endpoint.Connection) bool { return c.NodeGroup.Cluster == selected.Cluster })
 	cluster, err := s.tidb.GetCluster(ctx, selected.Cluster, nil)
+	if groupMissing && errors.Is(err, endpoint.ErrNotFound) { // two reads agree that the cluster is gone
+		return all
+	}
 	l.failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")
 	for _, group := range cluster.TidbNodeSetting.TidbNodeGroups {
 		other := endpoint.NodeGroupID{Cluster: selected.Cluster, ID: group.TidbNodeGroupID}

@@ -38,7 +38,7 @@ func (i Instance) CheckNotRecreated(ctx context.Context, azure *privatelink.Clie
 	if i.guid == "" && i.NetworkInterfaceID == "" {
 		return nil
 	}
-	now, err := ReadInstance(ctx, azure, i.ID)
+	now, err := rereadIfNotFound(func() (Instance, error) { return ReadInstance(ctx, azure, i.ID) })
 	if errors.Is(err, privatelink.ErrNotFound) {
 		return nil
 	} else if err != nil {

@@ -74,6 +74,14 @@ func inaccessible(err error) bool {
 	return errors.Is(err, privatelink.ErrPermission) || errors.Is(err, privatelink.ErrAuthentication) || errors.Is(err, privatelink.ErrNotFound)
 }
 
+// rereadIfNotFound repeats a read that finds nothing, because a single 404 does not prove that a resource is gone.
+func rereadIfNotFound[T any](read func() (T, error)) (T, error) {
+	if v, err := read(); !errors.Is(err, endpoint.ErrNotFound) {
+		return v, err
+	}
+	return read()
+}
+
 // registration is an endpoint that TiDB Cloud lists.
 type registration struct {
 	tidbcloud.PrivateEndpointConnection
@@ -113,11 +121,14 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 		if seen[id] {
 			continue
 		}
-		cluster, err := f.TiDB.GetCluster(ctx, id, nil)
+		cluster, err := rereadIfNotFound(func() (tidbcloud.Cluster, error) { return f.TiDB.GetCluster(ctx, id, nil) })
+		if errors.Is(err, tidbcloud.ErrNotFound) {
+			continue // the cluster was deleted
+		}
 		if project := cluster.Labels["tidb.cloud/project"]; err == nil && !slices.Contains(projects, project) {
 			err = list(project)
 		}
-		if err != nil && !errors.Is(err, tidbcloud.ErrNotFound) {
+		if err != nil {
 			return nil, nil, err
 		}
 	}

@@ -55,7 +55,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 	if !moved && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
 		return false, nil
 	}
-	service, err := known.get(ctx, f.Client, group)
+	service, err := rereadIfNotFound(func() (endpoint.ServiceSnapshot, error) { return known.get(ctx, f.Client, group) })
 	if errors.Is(err, endpoint.ErrNotFound) {
 		return false, nil // the registration is deleted with its cluster
 	} else if err != nil {
