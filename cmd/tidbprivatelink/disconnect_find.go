@@ -136,13 +136,12 @@ func (s *session) checkClusterGone(ctx context.Context, group endpoint.NodeGroup
 }
 
 // checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.
-// A denied list or a subscription of another tenant is only a warning, because a narrow role can delete
-// an endpoint without the list.
+// A denied list is only a warning, because a narrow role can delete an endpoint without it.
 func (s *session) checkSearched(id privatelink.PrivateEndpointID, candidate string, listErr error) error {
 	switch {
 	case listErr == nil:
 		return nil
-	case errors.Is(listErr, endpoint.ErrPermission), errors.Is(listErr, endpoint.ErrNotFound) && !absent(listErr):
+	case errors.Is(listErr, endpoint.ErrPermission):
 		s.warnOfUnsearched(id, candidate)
 		return nil
 	}
