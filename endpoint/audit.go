@@ -113,6 +113,11 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 	if len(doubtful) > 0 && interval > 0 && !late && pipeline.Sleep(ctx, interval) != nil {
 		return
 	}
+	if bounded { // end the second looks in time to return the findings
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-time.Until(deadline)/20))
+		defer cancel()
+	}
 	readAt := map[int]time.Time{}
 	for n, i := range doubtful {
 		if interval < 0 || late || n >= maxSecondLooks {

@@ -40,7 +40,7 @@ func (a *auditing) reread(ctx context.Context, first audited) (audited, error) {
 		}
 		listed := list.connections[strings.ToLower(first.id)]
 		if len(listed) == 0 && first.endpoint.alive() { // one list may omit an endpoint that was accepted in the meantime
-			again, err := cached(&a.rereads, listAgainKey(group), func() (byEndpoint, error) { return a.client.listByEndpoint(ctx, group, "") })
+			again, err := cached(list.repeated, group, func() (byEndpoint, error) { return a.client.listByEndpoint(ctx, group, "") })
 			if err != nil {
 				return audited{}, err
 			}
@@ -85,9 +85,6 @@ func (a *auditing) service(ctx context.Context, reads *cache, group NodeGroupID)
 	return cached(reads, group, func() (*EndpointService, error) { return a.client.findService(ctx, group) })
 }
 
-// listAgainKey is the cache key of a node group's list that checks an omission from its second list.
-type listAgainKey NodeGroupID
-
 // maxListAge is how long the second reads of several endpoints share one list of connections.
 const maxListAge = 30 * time.Second
 
@@ -96,6 +93,7 @@ type connectionList struct {
 	connections       byEndpoint
 	err               error
 	started, finished time.Time
+	repeated          *cache // a later list, which checks an omission and expires with this one
 }
 
 // recentList returns a list that is at most maxListAge old. A failure is kept for the rest of the
@@ -103,7 +101,7 @@ type connectionList struct {
 func (a *auditing) recentList(ctx context.Context, group NodeGroupID) connectionList {
 	list, ok := a.relisted[group]
 	if !ok || list.err == nil && time.Since(list.finished) > maxListAge {
-		list.started = time.Now()
+		list.started, list.repeated = time.Now(), new(cache)
 		list.connections, list.err = a.client.listByEndpoint(ctx, group, "")
 		list.finished = time.Now()
 		a.relisted[group] = list

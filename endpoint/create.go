@@ -19,6 +19,8 @@ type CreateEndpointOptions struct {
 // endpoint, which [Endpoint.Accept] then reports as unusable. A service that is not ACTIVE gives an error, after looks for
 // [ClientOptions].ConfirmAfter.
 //
+// CreateEndpoint does not update the tags of an existing endpoint, even if the spec sets UpdateTags.
+//
 // If the context ends first, call again to go on: nothing is undone.
 func (s *EndpointService) CreateEndpoint(ctx context.Context, spec Spec, _ *CreateEndpointOptions) (_ *Endpoint, err error) {
 	ctx, end := s.client.startSpan(ctx, "EndpointService.CreateEndpoint")

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -402,5 +403,100 @@ func TestAuditSparesAnAcceptedEndpointThatTheSecondListOmits(t *testing.T) {
 		registration := w.register(specs[0], address)
 		check(t, <-done)
 		w.wantActiveAndNotSafeToDelete(audit, specs[0], registration)
+	})
+}
+
+// An audit has four candidates, and the owner of the first deletes it between the two reads. Azure throttles the second
+// reads of the second and the fourth. In that time the third is accepted, and one list is wrongly empty. When the audit
+// ends, the third endpoint works, so it is not safe to delete, although Azure's reads lag and show it as Pending.
+func TestAuditDoesNotCheckAnOmissionAgainstAnOldList(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		specs, _ := several(w.Spec, 4)
+		w.createInAzure(specs[0], w.ServiceID)
+		w.createInAzure(specs[1], w.ServiceID)
+		address := w.createInAzure(specs[2], w.ServiceID).PrivateIPAddress
+		w.createInAzure(specs[3], w.ServiceID)
+		time.Sleep(time.Hour)
+		refusals, omitted := 0, false
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case readsEndpoint(r, specs[1]) && refusals < 5:
+				refusals++
+				return tooMany(r, "55")
+			case refusals > 0 && !omitted && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections"):
+				omitted = true
+				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+			case readsEndpoint(r, specs[3]) && refusals < 8:
+				refusals++
+				return tooMany(r, "55")
+			}
+			return w.Simulator.Do(r)
+		})
+		var audit *endpoint.Audit
+		done, start := make(chan error, 1), time.Now()
+		go func() {
+			var err error
+			audit, err = client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+			done <- err
+		}()
+		time.Sleep(time.Second)
+		w.deleteInAzure(specs[0].EndpointID)
+		time.Sleep(175*time.Second - time.Since(start))
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+		registration := w.register(specs[2], address)
+		if check(t, <-done); !omitted {
+			t.Fatal("no list was empty")
+		}
+		w.wantActiveAndNotSafeToDelete(audit, specs[2], registration)
+	})
+}
+
+// The first reads of an audit miss a working endpoint in Azure, and show a wrong resource ID for its service. Every
+// later response is correct, so the audit must not call the registration safe to delete.
+func TestAuditRereadsTheServiceWhenAMissingEndpointAppears(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		seen := w.connect(w.Spec)
+		_, other := w.another(simulator.Cluster{})
+		w.missOnce(w.Spec)
+		start := time.Now()
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case time.Since(start) > 30*time.Second:
+			case strings.HasSuffix(r.URL.Path, "/privateEndpoints"):
+				return answer(r, http.StatusOK, `{"value":[]}`)
+			case strings.HasSuffix(r.URL.Path, "/privateLinkService"):
+				return answer(r, http.StatusOK, `{"state":"ACTIVE","regionId":"azure-eastus2","serviceName":"`+other.ServiceID+`"}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		audit, err := client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		check(t, err)
+		w.wantActiveAndNotSafeToDelete(audit, w.Spec, seen.Connection.ID)
+	})
+}
+
+// The deadline of an audit leaves time for the interval, but not for the second reads that follow it. The audit
+// must return its finding with the advice to look again, as it does if the deadline is shorter.
+func TestAuditKeepsItsFindingsIfTheDeadlineEndsTheSecondRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			time.Sleep(time.Second)
+			return w.Simulator.Do(r)
+		})
+		for _, timeout := range []time.Duration{time.Minute, 69 * time.Second} {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			audit, err := client.Audit(ctx, endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+			if cancel(); audit == nil || len(audit.Findings) != 1 {
+				t.Errorf("with a timeout of %v, the audit is %v and the error is %v", timeout, audit, err)
+			}
+		}
 	})
 }
