@@ -109,13 +109,16 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 		}
 	}
 	deadline, bounded := ctx.Deadline()
+	if bounded {
+		deadline = deadline.Add(-min(time.Second, time.Until(deadline)/20)) // leaves time to return the findings
+	}
 	late := bounded && time.Until(deadline) <= interval
 	if len(doubtful) > 0 && interval > 0 && !late && pipeline.Sleep(ctx, interval) != nil {
 		return
 	}
-	if bounded { // end the second looks in time to return the findings
+	if bounded {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-time.Until(deadline)/20))
+		ctx, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
 	readAt := map[int]time.Time{}
