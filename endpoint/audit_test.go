@@ -209,7 +209,12 @@ func TestAuditOfManyEndpoints(t *testing.T) {
 				{"a-works", func() { e.connect(t) }, ""},
 				{"b-pending", func() { e.create(t) }, "NotRegistered: azure"},
 				{"c-rejected", func() { e.create(t); check(t, e.sim.RejectConnection(e.spec.EndpointID.String(), "no")) }, "Dead: azure"},
-				{"d-gone", func() { e.connect(t); e.deleteInAzure(t, true) }, "NoPrivateEndpoint: tidbcloud"},
+				{"d-gone", func() {
+					e.spec.PrivateIPAddress = "10.0.0.50" // an address that no other endpoint has
+					e.connect(t)
+					e.deleteInAzure(t, true)
+					e.spec.PrivateIPAddress = ""
+				}, "NoPrivateEndpoint: tidbcloud"},
 				{"e-dead", func() { e.connect(t); check(t, e.sim.DisconnectConnection(e.spec.EndpointID.String())) }, "Dead: azure, tidbcloud"},
 			} {
 				name := fmt.Sprintf("%s-%02d", step.name, i)
