@@ -60,6 +60,7 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
 		// A creation with an unknown outcome does not prove that the earlier endpoint is gone.
 		unproven := !v.adoptable() && !sameShape(other.Spec, mine.Spec)
+		another := other.Interface != mine.Interface && other.Interface != "" || !other.Cleanup && !now.endpoint.mayBe(other.Spec, "")
 		switch {
 		case !same || unproven:
 			list = append(list, other)
@@ -67,7 +68,7 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 			*mine = other // a record without an interface would match any successor
 			mine.Cleanup = false
 		case r.created:
-		case other.Interface != mine.Interface && other.Interface != "" && !sameShape(other.Spec, mine.Spec) && now.endpoint.shows(r.spec):
+		case another && !sameShape(other.Spec, mine.Spec) && now.endpoint.shows(r.spec):
 			list = append(list, other) // a stale read may show a predecessor of the recorded endpoint
 		case !now.endpoint.shows(r.spec):
 			return owned

@@ -12,6 +12,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -351,4 +352,69 @@ func TestFinalizerRemembersTheNodeGroupOfACreationThatExpiredElsewhere(t *testin
 		}
 		w.wantNothingSilentlyLeft(result, err)
 	})
+}
+
+// The endpoint is deleted, and the spec moves to another subnet. The response to the creation is lost.
+// The edit is undone, and one stale read shows the deleted endpoint. The object is then renamed. The
+// finalizer deletes or reports the endpoint in the second subnet.
+func TestStaleReadOfAPredecessorKeepsTheRecordOfALostCreation(t *testing.T) {
+	t.Parallel()
+	for _, stale := range []bool{false, true} {
+		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			state, moved := w.reconciled(w.Spec, ""), w.Spec
+			moved.SubnetID, moved.EndpointID = w.secondSubnet(), w.Spec.ID()
+			lagging := w.rememberReady()
+			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			state = w.stateAfterOneCall(w.clientWithLostCreations(), moved, state)
+			if stale {
+				lagging.lagFor(time.Second)
+			}
+			state = w.stateAfterOneCall(lagging.process(), w.Spec, state)
+			time.Sleep(time.Minute)
+			state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state)
+			renamed := withAnotherName(w.Spec)
+			result, err := w.finalized(renamed, w.reconciled(renamed, state))
+			check(t, err)
+			w.wantNothingSilentlyLeft(result, err)
+		})
+	}
+}
+
+// secondSubnet adds a subnet to the testbed's network.
+func (w testbed) secondSubnet() privatelink.SubnetID {
+	w.t.Helper()
+	network, _, _ := strings.Cut(w.Spec.SubnetID.String(), "/subnets/")
+	added, err := w.Simulator.AddSubnet(network, "second", "10.9.0.0/24")
+	check(w.t, err)
+	id, err := privatelink.ParseSubnetID(added)
+	check(w.t, err)
+	return id
+}
+
+// The endpoint has a custom interface name. It is deleted, and Reconcile creates it in another subnet.
+// The edit is undone, and one stale read shows the deleted endpoint. The object is then renamed. The
+// finalizer deletes or reports the endpoint in the second subnet.
+func TestStaleReadOfAPredecessorWithTheSameInterfaceNameKeepsTheRecord(t *testing.T) {
+	t.Parallel()
+	for _, nic := range []string{"", "orders-nic"} {
+		bubble(t, "interface "+nic, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.Spec.CustomNetworkInterfaceName = nic
+			state, moved := w.reconciled(w.Spec, ""), w.Spec
+			moved.SubnetID, moved.EndpointID = w.secondSubnet(), w.Spec.ID()
+			lagging := w.rememberReady()
+			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			lagging.lagFor(30 * time.Second)
+			_, state = w.callUntil((*endpoint.Client).Reconcile, moved, state, endpoint.ActionCreateEndpoint)
+			state = w.stateAfterOneCall(lagging.process(), w.Spec, state)
+			time.Sleep(time.Minute)
+			state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state)
+			renamed := withAnotherName(w.Spec)
+			renamed.CustomNetworkInterfaceName = ""
+			result, err := w.finalized(renamed, w.reconciled(renamed, state))
+			check(t, err)
+			w.wantNothingSilentlyLeft(result, err)
+		})
+	}
 }
