@@ -17,15 +17,24 @@ type auditedEndpoint struct {
 }
 
 // disposable reports whether everything with the endpoint's ID can be deleted. The ID of an orphaned
-// registration may now belong to a working endpoint, so Azure must confirm that it has none. A finding
-// no longer counts if somebody has accepted or replaced the endpoint since the audit.
+// registration may now belong to a working endpoint, so the audit and the last read must both find none.
+// A finding no longer counts if somebody has accepted or replaced the endpoint since the audit.
 func (e auditedEndpoint) disposable() bool {
+	if slices.ContainsFunc(e.findings, nameReused) {
+		return false
+	}
 	inAzure := e.current.endpoint.ProvisioningState != ""
 	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
 		return sameRegistration(f.Connection, e.current.endpoint.Connection) &&
 			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) && sameInAzure(f, e.current.endpoint) || !inAzure && len(f.SafeToDelete) > 0)
 	})
 	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
+}
+
+// nameReused reports whether the audit found another service's endpoint with the ID of an orphaned
+// registration. Only then does its advice use the term for deleting the registration alone.
+func nameReused(f endpoint.Finding) bool {
+	return f.Kind == endpoint.FindingKindNoPrivateEndpoint && f.Advice.In(words{endpoint.TermUnregister: "unregister"}) != f.Advice.In(nil)
 }
 
 // sameInAzure reports whether Azure still shows the subnet, service and connection status of a finding.

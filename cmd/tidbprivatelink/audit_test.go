@@ -308,3 +308,24 @@ func TestAuditReportsThatItCannotCheckForAPausedCluster(t *testing.T) {
 		}
 	})
 }
+
+// The name of a leftover registration now belongs to a working endpoint of another cluster. The audit has
+// seen that endpoint twice, but Azure briefly reports its resource group as missing when the CLI reads it
+// once more. "-o name" must not print the endpoint as safe to delete.
+func TestAuditDoesNotNameAReusedEndpointAfterABriefNotFound(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id := f.connect(names{}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		f.connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "orders")
+		time.Sleep(time.Hour)
+		d := f.auditReport(func() {
+			f.check(f.sim.InjectFault(simulator.Fault{
+				Cloud: "azure", Method: http.MethodGet, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceGroupNotFound", For: 5 * time.Second,
+			}))
+		})
+		if slices.Contains(d.names, id) {
+			t.Errorf("the audit names the working endpoint %s as safe to delete", id)
+		}
+	})
+}

@@ -50,7 +50,7 @@ apply your tags instead, pass --update-tags.`,
 			}
 			ep, err := s.connectInFleet(ctx, spec)
 			if err != nil {
-				a.resumeFlags = s.lostSubnetFlags(spec)
+				a.resumeFlags = s.lostFlags
 				return nil, err
 			}
 			service := s.connectedService(ctx, spec.NodeGroup, ep.Snapshot())

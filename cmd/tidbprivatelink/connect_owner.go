@@ -41,18 +41,20 @@ func (s *session) connectInFleet(ctx context.Context, spec endpoint.Spec) (*endp
 	if err == nil {
 		return ep, nil
 	}
-	if flags := s.lostSubnetFlags(spec); flags != nil {
-		for i, word := range flags {
-			flags[i] = quoted(word)
-		}
+	if s.lostFlags = s.lostSubnetFlags(spec); s.lostFlags != nil {
 		s.warn(fmt.Sprintf("the command used the subnet of the existing endpoint %s, which may have been deleted; when you run the command again, add %s",
-			spec.EndpointID.Name, strings.Join(flags, " ")))
+			spec.EndpointID.Name, shellWords(s.lostFlags)))
 	}
 	if owner := replaced.Owner(spec.ID().String()); owner.Fleet != "" && len(missingOwnerTags(spec)) > 0 {
 		// The tags disappear with the private endpoint, so another run cannot read them.
-		fleet, cluster := cmp.Or(ownertag.Value(spec.Tags, ownertag.Fleet), owner.Fleet), cmp.Or(ownertag.Value(spec.Tags, ownertag.Cluster), owner.Cluster)
-		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add --tag %s --tag %s",
-			fleet, spec.EndpointID.Name, quoted(ownertag.Fleet+"="+fleet), quoted(ownertag.Cluster+"="+cluster)))
+		values := map[string]string{ownertag.Fleet: owner.Fleet, ownertag.Cluster: owner.Cluster}
+		var flags []string
+		for _, name := range missingOwnerTags(spec) {
+			flags = append(flags, "--tag", name+"="+values[name])
+		}
+		s.lostFlags = append(s.lostFlags, flags...)
+		s.warn(fmt.Sprintf("fleet %q owns %s, but the ownership tags may have been deleted with the old endpoint; when you run the command again, add %s",
+			cmp.Or(ownertag.Value(spec.Tags, ownertag.Fleet), owner.Fleet), spec.EndpointID.Name, shellWords(flags)))
 	}
 	return ep, err
 }

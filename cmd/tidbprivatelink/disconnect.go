@@ -141,6 +141,12 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 		}
 	}
 	if err != nil {
+		if found.searched { // the search may have relied on the part that is now deleted
+			a.resumeFlags = []string{"--subscription", spec.EndpointID.SubscriptionID, "--resource-group", spec.EndpointID.ResourceGroupName}
+			if ctx.Err() == nil { // otherwise the resume command is printed
+				s.warn(fmt.Sprintf("another search by name may not find endpoint %s; when you run the command again, add %s", spec.EndpointID.Name, shellWords(a.resumeFlags)))
+			}
+		}
 		return nil, err
 	}
 	id, deleted := spec.EndpointID.String(), s.progress.deleted

@@ -17,8 +17,9 @@ import (
 // deletion is what the ENDPOINT argument of disconnect refers to.
 type deletion struct {
 	// spec has no endpoint ID if the argument is a name that matches nothing in the selected scope.
-	spec    endpoint.Spec
-	inAzure bool // a read has returned the private endpoint
+	spec     endpoint.Spec
+	inAzure  bool // a read has returned the private endpoint
+	searched bool // a search has supplied the subscription or the resource group
 	leftovers
 }
 
@@ -105,7 +106,9 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		if d.spec, err = n.spec(s.defaults, w, candidates[0]); err != nil {
 			return d, err
 		}
-		return n.findDeletion(ctx, s, w, d.spec.EndpointID.String())
+		d, err = n.findDeletion(ctx, s, w, d.spec.EndpointID.String())
+		d.searched = true
+		return d, err
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, true)
 	return d, ctx.Err()

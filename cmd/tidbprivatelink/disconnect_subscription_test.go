@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -244,6 +246,66 @@ func TestDisconnectByNameDoesNotResolveAnAmbiguityAfterOneNotFoundFromAzure(t *t
 				warnings, err := f.disconnect(names{}, "orders")
 				if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) && len(printed)+len(warnings) == 0 {
 					t.Errorf("the other team's endpoint was deleted without a warning, and Azure now has %q", f.inAzure("orders"))
+				}
+			})
+		})
+	}
+}
+
+// "disconnect NAME" finds a Rejected endpoint outside the default subscription through its registration. It
+// deletes the registration and times out. The command that the CLI prints for resuming must delete the
+// private endpoint, fail or warn.
+func TestResumedDisconnectByNameFindsTheEndpointThatItUnregistered(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: f.subnetInNewSubscription()})
+		f.check(err)
+		f.check(f.sim.RejectConnection(id, "by mistake"))
+		time.Sleep(time.Hour)
+		environment := defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+
+		f.s.defaults = environment
+		ctx, cancel := context.WithTimeout(t.Context(), 140*time.Second)
+		defer cancel()
+		found, err := names{}.findDeletionTwice(ctx, f.s, wish{}, "orders")
+		f.check(err)
+		a := &app{}
+		if _, err := a.carryOutDeletion(ctx, f.s, found, "orders", false, true); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("got %v, want a timeout", err)
+		}
+		time.Sleep(10 * time.Minute)
+
+		var resumed names
+		flags := pflag.NewFlagSet("disconnect", pflag.ContinueOnError)
+		resumed.flags(flags)
+		f.check(flags.Parse(a.resumeFlags))
+		f = f.another()
+		f.s.defaults = environment
+		warnings, err := f.disconnect(resumed, "orders")
+		if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
+			t.Errorf("the resumed command succeeded without a warning, but %s remains", id)
+		}
+	})
+}
+
+// A failed deletion prints no resume command, so a warning must identify the endpoint that a search found.
+func TestFailedDisconnectWarnsOnlyIfASearchFoundTheEndpoint(t *testing.T) {
+	for way, searched := range map[string]bool{"search": true, "defaults": false} {
+		t.Run(way, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{}, "orders")
+				id := f.onlyID("orders")
+				if searched {
+					f.s.defaults = defaults{cluster: f.s.defaults.cluster}
+				}
+				var warnings string
+				f.s.warn = func(text string) { warnings += text }
+				found, err := names{}.findDeletionTwice(t.Context(), f.s, wish{}, "orders")
+				f.check(err)
+				f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Times: -1}))
+				_, err = (&app{}).carryOutDeletion(t.Context(), f.s, found, "orders", false, true)
+				flags := "add --subscription " + id.SubscriptionID + " --resource-group " + id.ResourceGroupName
+				if err == nil || strings.Contains(warnings, flags) != searched {
+					t.Errorf("got %v and warnings %q, want an error, and %q in a warning: %t", err, warnings, flags, searched)
 				}
 			})
 		})

@@ -102,7 +102,12 @@ func (a *app) howToResume(code int) (why, remedy string) {
 
 // commandLine returns a line for a shell that runs the command with the arguments.
 func commandLine(args []string) string {
-	line := []string{name}
+	return shellWords(slices.Concat([]string{name}, args))
+}
+
+// shellWords quotes and joins arguments for a shell.
+func shellWords(args []string) string {
+	var line []string
 	for _, arg := range args {
 		line = append(line, quoted(arg))
 	}

@@ -558,3 +558,29 @@ func (f *fixture) replaceInBackground(name string) <-chan error {
 	}()
 	return result
 }
+
+// "connect" times out while it replaces a fleet's endpoint. After the user has run the command that the CLI
+// prints for resuming, the fleet must still own the endpoint, so that pruning deletes it.
+func TestResumeCommandOfAReplacementKeepsTheEndpointInItsFleet(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		f.fleet(exitDone, shop("a", "b"), "")
+		f.simulator(func(sim *simulator.Simulator) {
+			for _, e := range sim.Snapshot().PrivateEndpoints {
+				if lastSegment(e.ID) != "b" {
+					continue
+				}
+				if err := sim.RejectConnection(e.ID, "by mistake"); err != nil {
+					f.Fatal(err)
+				}
+			}
+		})
+		log := f.run(exitTimedOut, "", "connect b --max-replacements 1 --timeout 3m5s").log
+		_, resume, ok := strings.Cut(log[strings.LastIndex(log, "To resume"):], name+" ")
+		if !ok {
+			f.Fatalf("no command to resume with:\n%s", log)
+		}
+		f.run(exitDone, "", resume+" --timeout 30m")
+		f.fleet(exitDone, shop("a"), "--prune --yes")
+		f.wantEndpoints("a")
+	})
+}

@@ -27,6 +27,7 @@ type session struct {
 	warn             func(text string)
 	warnedOfGroup    bool                         // --watch resolves a name in every poll
 	inferredSubnet   bool                         // findOrNew used the subnet of the existing endpoint
+	lostFlags        []string                     // restore what a failed connectInFleet may have deleted with the endpoint
 	described        map[string]tidbcloud.Cluster // those that have been read by ID
 	// addresses maps a revision of a private endpoint to its IP address, which is costly to read.
 	addresses *sync.Map
