@@ -20,7 +20,7 @@ type auditedEndpoint struct {
 // registration may now belong to a working endpoint, so the audit and the last read must both find none.
 // A finding no longer counts if somebody has accepted or replaced the endpoint since the audit.
 func (e auditedEndpoint) disposable() bool {
-	if slices.ContainsFunc(e.findings, nameReused) {
+	if slices.ContainsFunc(e.findings, reused) {
 		return false
 	}
 	inAzure := e.current.endpoint.ProvisioningState != ""
@@ -31,9 +31,9 @@ func (e auditedEndpoint) disposable() bool {
 	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
 }
 
-// nameReused reports whether the audit found another service's endpoint with the ID of an orphaned
+// reused reports whether the audit found another endpoint with the ID or the IP address of an orphaned
 // registration. Only then does its advice use the term for deleting the registration alone.
-func nameReused(f endpoint.Finding) bool {
+func reused(f endpoint.Finding) bool {
 	return f.Kind == endpoint.FindingKindNoPrivateEndpoint && f.Advice.In(words{endpoint.TermUnregister: "unregister"}) != f.Advice.In(nil)
 }
 
