@@ -43,7 +43,7 @@ func (e *Endpoint) register(ctx context.Context) error {
 	if !rejected(err) {
 		e.mu.Lock()
 		e.known.registered = true // it may have been carried out, so Unregister must not trust one list
-		if err != nil && e.known.registration != e.snapshot.Connection.ID && !e.known.onlyRegistration() {
+		if err != nil && !e.known.discovered && !e.known.onlyRegistration() {
 			e.known.registration = "" // that registration is gone, and the new one's ID is not known
 		}
 		e.mu.Unlock()

@@ -89,6 +89,7 @@ func (c *Client) Audit(ctx context.Context, scope AuditScope, options *AuditOpti
 	auditing.look(ctx, subscriptions, clusters)
 	if ctx.Err() == nil {
 		auditing.judge(ctx, options.Interval)
+		auditing.spareWorkingHosts()
 	}
 	if ctx.Err() != nil {
 		return nil, asError(op, "", ctx.Err())
@@ -102,12 +103,8 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 		interval = defaultInterval
 	}
 	var doubtful []int
-	users := addressUsers(a.found)
 	for i, first := range a.found {
 		a.findings[i] = first.judge()
-		if user := users[first.address()]; user != "" && !first.inAzure() && first.endpoint.Connection.Host != "" && len(a.findings[i].SafeToDelete) > 0 {
-			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, addressReused(first.endpoint.Connection, user)
-		}
 		if len(a.findings[i].SafeToDelete) > 0 {
 			doubtful = append(doubtful, i)
 		}

@@ -15,6 +15,7 @@ type identity struct {
 	read         bool                 // a read has found the endpoint in at least one cloud
 	subnet       privatelink.SubnetID // zero if Azure had no private endpoint of this service
 	registration string
+	discovered   bool // registration is only a DISCOVERED entry
 	registered   bool // it was or may have been accepted, and no removal has finished since
 	// target is the service that the private endpoint connected to, if this node group's service could not
 	// be confirmed as that service. It is "" once a call has found something to delete.
@@ -36,6 +37,9 @@ func (id identity) after(read EndpointSnapshot, service ServiceSnapshot) identit
 		if service.identified() && !targets(read.ServiceID, "", service, true) {
 			id.subnet = privatelink.SubnetID{}
 		}
+	}
+	if read.Connection.ID != "" {
+		id.discovered = read.Connection.Status == StatusDiscovered
 	}
 	id.read = id.read || listed || read.ProvisioningState != ""
 	id.registration, id.registered = cmp.Or(read.Connection.ID, id.registration), id.registered || read.Connection.Status.registered() || read.alive()

@@ -334,31 +334,3 @@ func (w testbed) reaches(c endpoint.Connection) bool {
 	check(w.t, conn.Close())
 	return true
 }
-
-// A private endpoint is deleted in Azure and connected again under another name. Azure assigns it the same IP
-// address, so applications keep working with the old host name. Deleting the old registration would remove that
-// host name, so Audit must not mark the registration as safe to delete.
-func TestAuditSparesARegistrationWhoseHostNameStillReachesTheCluster(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
-		old := w.connect(w.Spec).Connection
-		w.deleteInAzure(w.Spec.EndpointID)
-		time.Sleep(time.Hour)
-		renamed := w.Spec
-		renamed.EndpointID.Name = "renamed"
-		w.connect(renamed)
-		time.Sleep(time.Hour)
-		if !w.reaches(old) {
-			t.Fatal("the old host name does not reach the cluster")
-		}
-		for _, finding := range w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings {
-			if finding.Connection.ID == old.ID && len(finding.SafeToDelete) > 0 {
-				check(t, w.handle(w.Client).Unregister(t.Context(), nil))
-			}
-		}
-		if time.Sleep(time.Hour); !w.reaches(old) {
-			t.Error("Audit marks the registration as safe to delete, and its deletion cuts off the applications that use", old.Host)
-		}
-	})
-}

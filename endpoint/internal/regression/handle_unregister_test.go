@@ -473,3 +473,38 @@ func TestRepeatedUnregisterSucceedsWithinAShortDeadline(t *testing.T) {
 		check(t, ep.Unregister(ctx, nil))
 	})
 }
+
+// An endpoint is DISCOVERED when it is obtained. Stale reads then miss the entry while Accept fails during
+// an outage, and the caller rolls back. Unregister must not succeed while the same entry is listed.
+func TestUnregisterOfADiscoveredEndpointAfterAFailedAcceptWithStaleReads(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.createInAzure(w.Spec, w.ServiceID)
+		for len(w.Simulator.Snapshot().Connections) == 0 {
+			time.Sleep(time.Second)
+		}
+		var until time.Time
+		ep := w.handle(w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case r.Method != http.MethodGet || !time.Now().Before(until):
+			case strings.HasSuffix(r.URL.Path, "/privateEndpointConnections"):
+				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+			case strings.Contains(r.URL.Path, "/privateEndpointConnections/"):
+				return answer(r, http.StatusNotFound, `{"code":49900004,"message":"record not found"}`)
+			}
+			return w.Simulator.Do(r)
+		}))
+		entry := ep.Snapshot().Connection.ID
+		until = time.Now().Add(time.Minute)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodPost, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
+		if err := ep.Accept(t.Context(), nil); !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("Accept does not report the outage:", err)
+		}
+		w.Simulator.ClearFaults()
+		check(t, ep.Unregister(t.Context(), nil))
+		if time.Sleep(time.Hour); w.stateOf(entry) != "" {
+			t.Error("Unregister succeeds, but the entry is still", w.stateOf(entry))
+		}
+	})
+}

@@ -1,0 +1,186 @@
+package regression
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A private endpoint is deleted in Azure and connected again under another name. Azure assigns it the same IP
+// address, so applications keep working with the old host name. Deleting the old registration would remove that
+// host name, so Audit must not mark the registration as safe to delete.
+func TestAuditSparesARegistrationWhoseHostNameStillReachesTheCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old := w.connect(w.Spec).Connection
+		w.deleteInAzure(w.Spec.EndpointID)
+		time.Sleep(time.Hour)
+		renamed := w.Spec
+		renamed.EndpointID.Name = "renamed"
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		if !w.reaches(old) {
+			t.Fatal("the old host name does not reach the cluster")
+		}
+		for _, finding := range w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings {
+			if finding.Connection.ID == old.ID && len(finding.SafeToDelete) > 0 {
+				check(t, w.handle(w.Client).Unregister(t.Context(), nil))
+			}
+		}
+		if time.Sleep(time.Hour); !w.reaches(old) {
+			t.Error("Audit marks the registration as safe to delete, and its deletion cuts off the applications that use", old.Host)
+		}
+	})
+}
+
+// leaveRegistration connects the testbed's endpoint and deletes it in Azure. It returns the remaining
+// registration, and the spec of another endpoint that will get the same IP address.
+func (w testbed) leaveRegistration() (endpoint.Connection, endpoint.Spec) {
+	w.t.Helper()
+	old := w.connect(w.Spec).Connection
+	w.deleteInAzure(w.Spec.EndpointID)
+	time.Sleep(time.Hour)
+	renamed := w.Spec
+	renamed.EndpointID.Name = "renamed"
+	return old, renamed
+}
+
+// wantHostNameKept follows an audit's advice about a registration whose host name reaches the cluster.
+func (w testbed) wantHostNameKept(audit *endpoint.Audit, old endpoint.Connection) {
+	w.t.Helper()
+	if !w.reaches(old) {
+		w.t.Fatal("the old host name does not reach the cluster")
+	}
+	if slices.ContainsFunc(audit.Findings, func(f endpoint.Finding) bool {
+		return f.Connection.ID == old.ID && slices.Contains(f.SafeToDelete, endpoint.OriginTiDBCloud)
+	}) {
+		check(w.t, w.handle(w.Client).Unregister(w.t.Context(), nil))
+	}
+	if time.Sleep(time.Hour); !w.reaches(old) {
+		w.t.Error("Audit marks the registration as safe to delete, and its deletion cuts off the applications that use", old.Host)
+	}
+}
+
+func (w testbed) auditScope() endpoint.AuditScope {
+	return endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+}
+
+// The host name of a leftover registration works through another endpoint, which has its IP address. The
+// credential may not read that endpoint, so Azure's list omits it. TiDB Cloud shows it as Active with the same
+// address. The partial audit must not mark the leftover as safe to delete.
+func TestAuditSparesAHostNameThatWorksThroughAnUnreadableEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.Simulator.AddResourceGroup("theirs", "eastus2")
+		renamed.EndpointID.ResourceGroupName = "theirs"
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		narrow := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case strings.HasSuffix(r.URL.Path, "/privateEndpoints"):
+				return answer(r, http.StatusOK, `{"value":[]}`)
+			case readsEndpoint(r, renamed):
+				return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"No role allows this here."}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		audit, err := narrow.Audit(t.Context(), w.auditScope(), nil)
+		if !errors.Is(err, endpoint.ErrPermission) {
+			t.Fatal("Audit does not report the unreadable endpoint:", err)
+		}
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// The host name of a leftover registration works through another endpoint, which has its IP address. The first list
+// of TiDB Cloud omits that endpoint's registration. One wrong read must not make the leftover safe to delete.
+func TestAuditSparesAHostNameAfterOneListOmitsTheEndpointWithItsAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		replica := w.remember(func(client *endpoint.Client) {
+			service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+			check(t, err)
+			_, err = service.NewListEndpointsPager(nil).NextPage(t.Context())
+			check(t, err)
+		})
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		replica.lagFor(30 * time.Second)
+		audit, err := replica.process().Audit(t.Context(), w.auditScope(), nil)
+		check(t, err)
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// A new endpoint gets the IP address of a leftover registration, and becomes Active between the two reads of an
+// audit with a raised interval. The old host name then works again, so the leftover must not be safe to delete.
+func TestAuditSparesAHostNameThatWorksAgainAtTheSecondRead(t *testing.T) {
+	t.Parallel()
+	for name, exists := range map[string]bool{"created before the audit": true, "created during the audit": false} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+			old, renamed := w.leaveRegistration()
+			if exists {
+				w.createInAzure(renamed, w.ServiceID)
+				time.Sleep(time.Hour)
+			}
+			connected := make(chan error, 1)
+			go func() {
+				time.Sleep(10 * time.Second)
+				_, err := w.process().Connect(t.Context(), renamed, nil)
+				connected <- err
+			}()
+			audit, err := w.Client.Audit(t.Context(), w.auditScope(), &endpoint.AuditOptions{Interval: 7 * time.Minute})
+			check(t, err)
+			w.wantHostNameKept(audit, old)
+			check(t, <-connected)
+		})
+	}
+}
+
+// The host name of a leftover registration works through another endpoint, which has its IP address. The old name
+// is then used for a private endpoint with another address, whose connection is rejected. That endpoint is dead,
+// but the registration is still in use and must not be safe to delete.
+func TestAuditSparesAHostNameWhoseEndpointNameNowBelongsToADeadEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.connect(renamed)
+		w.createInAzure(w.Spec, w.ServiceID)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		time.Sleep(time.Hour)
+		audit, err := w.Client.Audit(t.Context(), w.auditScope(), nil)
+		check(t, err)
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// The host name of a leftover registration reaches the cluster through an endpoint of another node group, which
+// has its IP address. The leftover must not be safe to delete.
+func TestAuditSparesAHostNameThatWorksThroughAnotherNodeGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		renamed.NodeGroup.ID = w.addNodeGroup()
+		time.Sleep(time.Hour)
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		audit, err := w.Client.Audit(t.Context(), w.auditScope(), nil)
+		check(t, err)
+		w.wantHostNameKept(audit, old)
+	})
+}
