@@ -26,7 +26,7 @@ func (e auditedEndpoint) disposable() bool {
 	inAzure := e.current.endpoint.ProvisioningState != ""
 	safe := slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
 		return sameRegistration(f.Connection, e.current.endpoint.Connection) &&
-			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) && sameInAzure(f, e.current.endpoint) || !inAzure && len(f.SafeToDelete) > 0)
+			(slices.Contains(f.SafeToDelete, endpoint.OriginAzure) && sameInAzure(f, e.current.endpoint) || !inAzure && f.Kind == endpoint.FindingKindNoPrivateEndpoint && len(f.SafeToDelete) > 0)
 	})
 	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
 }

@@ -329,3 +329,31 @@ func TestAuditDoesNotNameAReusedEndpointAfterABriefNotFound(t *testing.T) {
 		}
 	})
 }
+
+// The audit finds an unregistered endpoint that is safe to delete. Before the last read, its owner
+// deletes it and creates it again for another cluster, and Azure still shows the gap between the two.
+// The endpoint has changed since the audit, so -o name must omit it.
+func TestAuditDoesNotNameAnEndpointThatIsBeingRecreated(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		id := created(t.Context(), t, f.s, worldGroup, "orders")
+		spec, err := names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		time.Sleep(time.Hour)
+		owner, connected := f.another(), make(chan error, 1)
+		d := f.auditReport(func() {
+			f.deleteInAzure(f.onlyID("orders"))
+			time.Sleep(30 * time.Second)
+			f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 20 * time.Second, Steady: true}))
+			go func() {
+				_, err := owner.s.client.Connect(t.Context(), spec, nil)
+				connected <- err
+			}()
+			for len(f.inAzure("orders")) == 0 {
+				time.Sleep(time.Second)
+			}
+		})
+		if f.check(<-connected); slices.Contains(d.names, id) {
+			t.Errorf("the audit names %s as safe to delete, but that ID belongs to a new endpoint", id)
+		}
+	})
+}

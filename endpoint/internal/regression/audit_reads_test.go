@@ -488,8 +488,12 @@ func TestAuditKeepsItsFindingsIfTheDeadlineEndsTheSecondRead(t *testing.T) {
 		w.createInAzure(w.Spec, w.ServiceID)
 		time.Sleep(time.Hour)
 		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			time.Sleep(time.Second)
-			return w.Simulator.Do(r)
+			select {
+			case <-time.After(time.Second):
+				return w.Simulator.Do(r)
+			case <-r.Context().Done():
+				return nil, r.Context().Err()
+			}
 		})
 		for _, timeout := range []time.Duration{time.Minute, 69 * time.Second} {
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
