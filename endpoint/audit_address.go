@@ -17,22 +17,26 @@ func (a *auditing) spareWorkingHosts() {
 		f := &a.findings[i]
 		user := users[clusterAddress{f.NodeGroup.Cluster, f.Connection.PrivateIPAddress}]
 		unchanged := a.found[i].endpoint.PrivateIPAddress == f.Connection.PrivateIPAddress // its own endpoint still has the address
-		if user == "" || unchanged || f.Connection.Host == "" || !slices.Contains(f.SafeToDelete, OriginTiDBCloud) {
-			continue
+		switch {
+		case unchanged || f.Connection.Host == "" || !slices.Contains(f.SafeToDelete, OriginTiDBCloud):
+		case user != "":
+			f.SafeToDelete = nil
+			f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
+				failure.Text(lastSegment(user)) + " and may still work. Then delete the registration in the TiDB Cloud console[ or with {Endpoint.Unregister}]"
+		case a.partlyRead[f.NodeGroup.Cluster]:
+			f.SafeToDelete = nil
+			f.Advice = "run the audit again when all of the cluster's endpoints can be read, because one of them may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
 		}
-		f.SafeToDelete = nil
-		f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
-			failure.Text(lastSegment(user)) + " and may still work. Then " + f.Advice
 	}
 }
 
 // addressUsers returns the IDs of the private endpoints that work or may work soon, by address. A
-// registration counts unless the audit has found its private endpoint missing or dead.
+// registration counts unless both reads have shown its private endpoint as missing or dead.
 func (a *auditing) addressUsers() map[clusterAddress]string {
 	users, broken := map[clusterAddress]string{}, map[string]bool{}
-	for _, found := range a.found {
+	for i, found := range a.found {
 		if e := found.endpoint; !e.alive() {
-			broken[e.Connection.ID] = true
+			broken[e.Connection.ID] = len(a.findings[i].SafeToDelete) > 0
 		} else if e.PrivateIPAddress != "" {
 			users[clusterAddress{found.service.NodeGroup.Cluster, e.PrivateIPAddress}] = found.id
 		}

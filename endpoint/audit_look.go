@@ -26,6 +26,7 @@ type auditing struct {
 	relisted      map[NodeGroupID]connectionList // for the second reads
 	rereads       cache                          // the second read of each endpoint service and project
 	firstReads    cache                          // the endpoint services of node groups outside the scope
+	partlyRead    map[string]bool                // the clusters with a node group or a registered endpoint that could not be read
 	// allProjects means that projects contains every project that the API key can see.
 	allProjects bool
 	// unlisted means that a failed request may hide the registrations of an unknown service.
@@ -39,7 +40,7 @@ type auditing struct {
 func newAuditing(c *Client) *auditing {
 	return &auditing{
 		client: c, groups: map[NodeGroupID]ServiceSnapshot{}, services: map[string]ServiceSnapshot{}, providers: map[string]bool{}, projects: map[string]bool{}, connections: byEndpoint{},
-		relisted: map[NodeGroupID]connectionList{},
+		relisted: map[NodeGroupID]connectionList{}, partlyRead: map[string]bool{},
 	}
 }
 
@@ -133,6 +134,9 @@ func (a *auditing) readRegistered(ctx context.Context, endpoints map[string]priv
 			missing[key] = !listed
 		default:
 			unread = append(unread, r)
+			for _, c := range a.registrations(key) {
+				a.partlyRead[c.NodeGroup.Cluster] = true
+			}
 		}
 	}
 	if len(unread) > 0 {
@@ -181,7 +185,7 @@ func (a *auditing) lookAtCluster(ctx context.Context, id string) error {
 			err = service.refresh(ctx)
 		}
 		if err != nil {
-			problems = append(problems, err)
+			problems, a.partlyRead[id] = append(problems, err), true
 			continue
 		}
 		a.groups[group] = service.Snapshot()

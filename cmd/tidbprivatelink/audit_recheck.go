@@ -31,7 +31,7 @@ func (e auditedEndpoint) disposable() bool {
 	return safe && e.current.err == nil && !slices.Contains([]string{stateActive, endpoint.StatusPending.String(), stateOtherService, stateUnknown}, e.current.state())
 }
 
-// reused reports whether the audit found another service's endpoint with the ID of an orphaned
+// reused reports whether the audit found another endpoint with the ID or the IP address of an orphaned
 // registration. Only then does its advice use the term for deleting the registration alone.
 func reused(f endpoint.Finding) bool {
 	return f.Kind == endpoint.FindingKindNoPrivateEndpoint && f.Advice.In(words{endpoint.TermUnregister: "unregister"}) != f.Advice.In(nil)

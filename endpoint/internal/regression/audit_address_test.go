@@ -184,3 +184,91 @@ func TestAuditSparesAHostNameThatWorksThroughAnotherNodeGroup(t *testing.T) {
 		w.wantHostNameKept(audit, old)
 	})
 }
+
+// A new endpoint gets the IP address of a leftover registration, and is accepted just before the audit. Azure's
+// reads lag by less than the audit's interval, so the first read misses the new endpoint. The old host name is
+// about to work again, so Audit must not mark its registration as safe to delete.
+func TestAuditSparesAHostNameWhileAzureDoesNotShowTheAcceptedEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend, Record: true})
+		old, renamed := w.leaveRegistration()
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		w.connectByHand(renamed)
+		time.Sleep(5 * time.Second)
+		audit, err := w.Client.Audit(t.Context(), w.auditScope(), nil)
+		check(t, err)
+		time.Sleep(5 * time.Minute)
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// An old host name works through another endpoint, and the first read of the endpoint service returns a wrong
+// resource ID. One wrong read must not make the old registration safe to delete.
+func TestAuditSparesAHostNameAfterOneWrongServiceID(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		var wrong bool
+		audit, err := w.clientWithOneWrongServiceID(w.ServiceID.String()+"-other", &wrong).Audit(t.Context(), w.auditScope(), nil)
+		if check(t, err); !wrong {
+			t.Fatal("no response was changed")
+		}
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// An old host name works through an endpoint of another node group. An outage starts after Audit has listed the
+// first node group, and ends before the second look. Audit cannot know who uses the IP address, so it must not
+// mark the old registration as safe to delete.
+func TestAuditSparesAHostNameThatWorksThroughAnUnreadableNodeGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		renamed.NodeGroup.ID = w.addNodeGroup()
+		time.Sleep(time.Hour)
+		w.connect(renamed)
+		time.Sleep(time.Hour)
+		var until time.Time
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if until.IsZero() && strings.Contains(r.URL.Path, renamed.NodeGroup.ID) {
+				until = time.Now().Add(45 * time.Second)
+			}
+			if strings.HasSuffix(r.URL.Host, "tidbapi.com") && time.Now().Before(until) {
+				return answer(r, http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		audit, err := client.Audit(t.Context(), w.auditScope(), nil)
+		if audit == nil || !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("Audit does not return a partial result with the outage:", err)
+		}
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// An old host name works through an endpoint that was registered with a wrong IP address, and Azure fails the
+// read that would show the real address. Audit must not mark the old registration as safe to delete.
+func TestAuditSparesAHostNameThatWorksThroughAnUnreadableEndpointWithAWrongAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.createInAzure(renamed, w.ServiceID)
+		w.register(renamed, "10.0.0.99")
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.InjectFault(simulator.Fault{
+			Method: http.MethodGet, Path: renamed.EndpointID.String(), Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: time.Minute,
+		}))
+		audit, err := w.Client.Audit(t.Context(), w.auditScope(), nil)
+		if audit == nil || !errors.Is(err, endpoint.ErrTemporary) {
+			t.Fatal("Audit does not return a partial result with the outage:", err)
+		}
+		w.wantHostNameKept(audit, old)
+	})
+}
