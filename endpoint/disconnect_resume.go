@@ -63,5 +63,7 @@ func (r *run) continueRemoval(ctx context.Context) {
 	if r.client.hurried(ctx) {
 		m.adjustClock(earlier.stopped, earlier.due, time.Now())
 		r.Doubt, r.Refused, r.changes, r.ReadOnly = m.Doubt, m.Refused, m.changes, m.ReadOnly
+		// Somebody may have connected the endpoint again since the earlier deletion.
+		r.Unproven = r.Unproven || time.Since(earlier.stopped) > r.client.confirmAfter()
 	}
 }

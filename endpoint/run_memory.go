@@ -108,6 +108,7 @@ func (c *changes) begin(action Action) {
 			c.Replacing, c.Replaced = true, c.Replaced+1
 		}
 		c.Begun.create = c.Begun.create && action == ActionUnregister
+		c.Begun.accept = c.Begun.accept && action != ActionUnregister // a successor needs its own acceptance
 		c.Begun.set(action, true)
 	default:
 		c.Begun.set(action, true)

@@ -310,3 +310,15 @@ func TestReplacementDoesNotRegisterTheAddressOfAPendingPredecessor(t *testing.T)
 		})
 	}
 }
+
+// Terraform re-creates an endpoint while Connect waits for its registration to become ACTIVE. Connect may
+// make one replacement, so it must delete the old registration and then register the new endpoint.
+func TestReplacementRegistersASuccessorThatAppearsDuringTheAcceptance(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		w.wantConnectToKeepSuccessor(spec, 65*time.Second)
+	})
+}

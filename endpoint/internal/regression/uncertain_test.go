@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -292,4 +293,43 @@ func TestDeletionThatAzureRejectsAsNotFoundIsConfirmed(t *testing.T) {
 			t.Errorf("Disconnect succeeds after %v, and this remains: %s", took, w.remains())
 		}
 	})
+}
+
+// A Disconnect times out while TiDB Cloud deletes the registration. Another process then connects the
+// endpoint again, and it is later deleted only in Azure. A second Disconnect with a short deadline gets one
+// list that omits the new registration. It must not report success while that registration remains.
+func TestContinuedDisconnectFindsANewRegistrationAfterOneIncompleteList(t *testing.T) {
+	t.Parallel()
+	for name, omissions := range map[string]int{"complete lists": 0, "one incomplete list": 1} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			omit := 0
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				response, err := w.Simulator.Do(r)
+				if err == nil && omit > 0 && response.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") {
+					omit--
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`)
+				}
+				return response, err
+			})
+			within := func(d time.Duration) error {
+				ctx, cancel := context.WithTimeout(t.Context(), d)
+				defer cancel()
+				return client.Disconnect(ctx, w.Spec, nil)
+			}
+			if err := within(25 * time.Second); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("got %v, want a timeout", err)
+			}
+			time.Sleep(10 * time.Minute)
+			w.connect(w.Spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			time.Sleep(10 * time.Minute)
+			omit = omissions
+			err := within(3*time.Minute + 50*time.Second)
+			if wantNilOr(t, err, context.DeadlineExceeded, endpoint.CodeChangeNotApplied); err == nil && w.remains() != "" {
+				t.Error("Disconnect reports success, but this remains:", w.remains())
+			}
+		})
+	}
 }
