@@ -32,8 +32,9 @@ func (a *app) export() *cobra.Command {
 		long: `Write the connected endpoints of a cluster to stdout as a file for the "fleet" command.
 
 The file describes the endpoints as they are now, so applying it changes nothing. Endpoints that
-are broken or not registered with TiDB Cloud are omitted, with a warning. The file records each
-endpoint's current IP address, so that a re-created endpoint gets the same address.`,
+are broken or not registered with TiDB Cloud are omitted, with a warning if TiDB Cloud lists them.
+The file records each endpoint's current IP address, so that a re-created endpoint gets the same
+address.`,
 		examples: []string{
 			"# Export the endpoints of the cluster named prod", "export --cluster prod",
 			"# Try it on the simulator, without an account", "export --simulator",

@@ -35,8 +35,9 @@ func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, kno
 }
 
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
-// omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it.
-func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, known services) (bool, error) {
+// omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it. shared means
+// that the endpoint's ID has several registrations.
+func (f Fleet) orphaned(ctx context.Context, r registration, shared bool, found inventory, known services) (bool, error) {
 	if _, ok := found[key(r.id)]; !ok {
 		switch err := found.add(ctx, f.Azure, r.id); {
 		case errors.Is(err, privatelink.ErrNotFound):
@@ -52,7 +53,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, found inventory, kn
 	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
 	// message when the registered endpoint is gone (assumed).
 	moved := nodeGroupOf(e).Cluster != "" && !tagAllows(e, r)
-	if !moved && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
+	if !moved && !shared && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
 		return false, nil
 	}
 	service, err := rereadIfNotFound(func() (endpoint.ServiceSnapshot, error) { return known.get(ctx, f.Client, group) })

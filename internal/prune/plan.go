@@ -114,7 +114,9 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		return Plan{}, err
 	}
 	inScope := func(cluster string) bool { return scope.AllClusters || clusters[cluster] }
+	count := map[string]int{}
 	for _, r := range registrations {
+		count[key(r.id)]++
 		include(groupOf(r.id), ifAccessible)
 	}
 	for _, g := range scope.Candidates {
@@ -131,7 +133,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		// A cluster leaves the scope with its last entry, but the resource group often stays. The
 		// registrations of an owned endpoint always matter, because only an orphan may contradict its tag.
 		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) || f.owns(found[id].PrivateEndpoint) {
-			orphaned, err = f.orphaned(ctx, r, found, services)
+			orphaned, err = f.orphaned(ctx, r, count[id] > 1, found, services)
 			if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
 				return Plan{}, err
 			}
