@@ -1,11 +1,13 @@
 package simulator
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"reflect"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -79,6 +81,23 @@ func TestCutWhileClosing(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A client that sets a deadline before it uses a reset connection must get the reset from that use.
+func TestDeadlineOfAResetConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		near, far := net.Pipe()
+		defer func() { _ = far.Close() }()
+		l := &line{Conn: near, s: New(nil)}
+		l.breakOff(syscall.ECONNRESET)
+		synctest.Wait()
+		if err := l.SetDeadline(time.Now().Add(time.Second)); err != nil {
+			t.Error("SetDeadline:", err)
+		}
+		if _, err := l.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
+			t.Errorf("Read returns %v, want a reset", err)
+		}
+	})
 }
 
 // Lags are drawn evenly, and a draw does not depend on the one for another seed, URL or

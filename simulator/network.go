@@ -221,9 +221,24 @@ func (l *line) SetReadDeadline(t time.Time) error {
 	defer l.mu.Unlock()
 	l.readUntil = t
 	if lost := l.lost.Load(); lost != nil {
-		return lost.nothing.SetReadDeadline(t)
+		return l.setDeadline(lost.nothing.SetReadDeadline, t)
 	}
-	return l.Conn.SetReadDeadline(t)
+	return l.setDeadline(l.Conn.SetReadDeadline, t)
+}
+
+// SetWriteDeadline sets the deadline of writes.
+func (l *line) SetWriteDeadline(t time.Time) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.setDeadline(l.Conn.SetWriteDeadline, t)
+}
+
+// setDeadline calls set unless the connection was reset. As in TCP, only reads and writes report a reset.
+func (l *line) setDeadline(set func(time.Time) error, t time.Time) error {
+	if l.broken.Load() != 0 && !l.closed {
+		return nil
+	}
+	return set(t)
 }
 
 // aborted is a deadline that ends reads and writes at once.
