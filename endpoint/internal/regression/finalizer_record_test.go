@@ -319,7 +319,7 @@ func TestFinalizerDoesNotCallADeletedEndpointUnchecked(t *testing.T) {
 		if left := w.remains(); left != "" {
 			t.Fatal(left, " remain")
 		}
-		if strings.Contains(result.Message, "private endpoint "+spec.ID().String()+" was not checked") {
+		if strings.Contains(result.Message, "private endpoint "+spec.ID().String()+" was not checked") || !strings.Contains(result.Message, "the recorded endpoints were deleted") {
 			t.Errorf("the endpoint was deleted, but the result says: %s", result.Message)
 		}
 	})
