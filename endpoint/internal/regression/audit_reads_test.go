@@ -152,7 +152,7 @@ func TestAuditCountsARaisedConfirmAfterInTheAgeOfAVerdict(t *testing.T) {
 		var audit *endpoint.Audit
 		audited := make(chan error, 1)
 		go func() {
-			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			scope := w.auditScope()
 			result, err := w.Client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: raised})
 			audit = result
 			audited <- err
@@ -395,7 +395,7 @@ func TestAuditSparesAnAcceptedEndpointThatTheSecondListOmits(t *testing.T) {
 		done := make(chan error, 1)
 		go func() {
 			var err error
-			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			scope := w.auditScope()
 			audit, err = client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: 4 * time.Minute})
 			done <- err
 		}()
@@ -438,7 +438,7 @@ func TestAuditDoesNotCheckAnOmissionAgainstAnOldList(t *testing.T) {
 		done, start := make(chan error, 1), time.Now()
 		go func() {
 			var err error
-			audit, err = client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+			audit, err = client.Audit(t.Context(), w.auditScope(), nil)
 			done <- err
 		}()
 		time.Sleep(time.Second)
@@ -473,7 +473,7 @@ func TestAuditRereadsTheServiceWhenAMissingEndpointAppears(t *testing.T) {
 			}
 			return w.Simulator.Do(r)
 		})
-		audit, err := client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		audit, err := client.Audit(t.Context(), w.auditScope(), nil)
 		check(t, err)
 		w.wantActiveAndNotSafeToDelete(audit, w.Spec, seen.Connection.ID)
 	})
@@ -497,7 +497,7 @@ func TestAuditKeepsItsFindingsIfTheDeadlineEndsTheSecondRead(t *testing.T) {
 		})
 		for _, timeout := range []time.Duration{time.Minute, 69 * time.Second} {
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
-			audit, err := client.Audit(ctx, endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+			audit, err := client.Audit(ctx, w.auditScope(), nil)
 			if cancel(); audit == nil || len(audit.Findings) != 1 {
 				t.Errorf("with a timeout of %v, the audit is %v and the error is %v", timeout, audit, err)
 			}

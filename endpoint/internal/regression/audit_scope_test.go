@@ -41,7 +41,7 @@ func TestAuditSparesAnAcceptedEndpointThatNeitherListShows(t *testing.T) {
 		done := make(chan error, 1)
 		go func() {
 			var err error
-			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			scope := w.auditScope()
 			audit, err = client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: 4 * time.Minute})
 			done <- err
 		}()

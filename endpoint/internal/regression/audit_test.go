@@ -148,7 +148,7 @@ func TestAuditFindsEachRegistrationThatIsLeft(t *testing.T) {
 			left := []endpoint.Connection{w.connect(w.Spec).Connection}
 			w.deleteInAzure(w.Spec.EndpointID)
 			second, _ := w.another(simulator.Cluster{})
-			scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}
+			scope := w.auditScope()
 			if other := w.connect(second).Connection; name == "the second endpoint is deleted too" {
 				w.deleteInAzure(w.Spec.EndpointID)
 				left, scope.ClusterIDs = append(left, other), append(scope.ClusterIDs, second.NodeGroup.Cluster)
@@ -310,7 +310,7 @@ func TestAuditDoesNotMarkANewRegistrationSafeToDelete(t *testing.T) {
 			}
 			return w.Simulator.Do(r)
 		})
-		audit, err := client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+		audit, err := client.Audit(t.Context(), w.auditScope(), nil)
 		check(t, err)
 		if f := audit.Findings; len(f) != 1 || f[0].Kind != endpoint.FindingKindNoPrivateEndpoint || len(f[0].SafeToDelete) > 0 {
 			t.Errorf("got %+v, want one missing private endpoint and nothing that is safe to delete", f)

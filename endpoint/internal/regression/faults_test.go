@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -102,4 +103,20 @@ func (w testbed) rememberReady() *replica {
 		fleet.LookNow() // now that the fleet knows the project, its list has another URL
 		finish(w.t, client, fleet)
 	})
+}
+
+// recreatedAddress is the IP address of the endpoint that recreateAtAnotherAddress creates.
+const recreatedAddress = "10.0.0.50"
+
+// recreateAtAnotherAddress connects the testbed's endpoint, and re-creates it in Azure as Terraform does. It
+// returns a spec that allows one replacement, the ID of the old registration and the new private endpoint.
+func (w testbed) recreateAtAnotherAddress() (spec endpoint.Spec, old string, created privatelink.PrivateEndpoint) {
+	w.t.Helper()
+	spec, moved := w.Spec, w.Spec
+	spec.MaxReplacements, moved.PrivateIPAddress = 1, recreatedAddress
+	old = w.connect(spec).Connection.ID
+	w.deleteInAzure(spec.EndpointID)
+	created = w.createInAzure(moved, w.ServiceID)
+	time.Sleep(time.Hour)
+	return spec, old, created
 }

@@ -21,18 +21,13 @@ func TestLostUnregistrationCountsAsAReplacement(t *testing.T) {
 	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
 		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			spec, moved := w.Spec, w.Spec
-			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
-			old := w.connect(spec).Connection.ID
-			w.deleteInAzure(spec.EndpointID)
-			theirs := w.createInAzure(moved, w.ServiceID)
-			time.Sleep(time.Hour)
+			spec, old, theirs := w.recreateAtAnotherAddress()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
 			accepted := false
 			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 				if !accepted && w.stateOf(old) == "" {
 					accepted = true
-					w.register(spec, moved.PrivateIPAddress)
+					w.register(spec, recreatedAddress)
 				}
 				deletes := lost && r.Method == http.MethodDelete && strings.HasSuffix(r.URL.Path, old)
 				if deletes && w.stateOf(old) != "ACTIVE" {
@@ -178,18 +173,13 @@ func TestOneMissedReadDoesNotRefundAReplacement(t *testing.T) {
 	for name, missed := range map[string]bool{"correct reads": false, "one missed read": true} {
 		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			spec, moved := w.Spec, w.Spec
-			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
-			old := w.connect(spec).Connection.ID
-			w.deleteInAzure(spec.EndpointID)
-			theirs := w.createInAzure(moved, w.ServiceID)
-			time.Sleep(time.Hour)
+			spec, old, theirs := w.recreateAtAnotherAddress()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
 			accepted := false
 			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 				if !accepted && w.stateOf(old) == "" {
 					accepted = true
-					if w.register(spec, moved.PrivateIPAddress); missed {
+					if w.register(spec, recreatedAddress); missed {
 						w.missOnce(spec)
 					}
 				}
@@ -221,12 +211,7 @@ func TestRejectionDuringAnUnregistrationNeedsAnotherReplacement(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
-		spec, moved := w.Spec, w.Spec
-		spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
-		old := w.connect(spec).Connection.ID
-		w.deleteInAzure(spec.EndpointID)
-		theirs := w.createInAzure(moved, w.ServiceID)
-		time.Sleep(time.Hour)
+		spec, old, theirs := w.recreateAtAnotherAddress()
 		rejected := false
 		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 			if !rejected && w.stateOf(old) == "DELETING" {

@@ -136,17 +136,12 @@ func TestReplacementEndsWhenSomebodyElseAcceptsTheEndpoint(t *testing.T) {
 	for name, byHand := range map[string]bool{"Connect accepts": false, "the console accepts": true} {
 		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
-			spec, moved := w.Spec, w.Spec
-			spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
-			old := w.connect(spec).Connection.ID
-			w.deleteInAzure(spec.EndpointID)
-			w.createInAzure(moved, w.ServiceID)
-			time.Sleep(time.Hour)
+			spec, old, _ := w.recreateAtAnotherAddress()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
 			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 				if byHand && w.stateOf(old) == "" {
 					byHand = false
-					w.register(spec, moved.PrivateIPAddress)
+					w.register(spec, recreatedAddress)
 				}
 				return w.Simulator.Do(r)
 			})
@@ -207,12 +202,7 @@ func TestReplacementKeepsASuccessorAfterOneWrongConnectionStatus(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
-		spec, moved := w.Spec, w.Spec
-		spec.MaxReplacements, moved.PrivateIPAddress = 1, "10.0.0.50"
-		old := w.connect(spec).Connection.ID
-		w.deleteInAzure(spec.EndpointID)
-		theirs := w.createInAzure(moved, w.ServiceID)
-		time.Sleep(time.Hour)
+		spec, old, theirs := w.recreateAtAnotherAddress()
 		wrong := true
 		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 			response, err := w.Simulator.Do(r)

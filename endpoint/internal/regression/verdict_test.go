@@ -65,7 +65,7 @@ func TestOneVerdict(t *testing.T) {
 			if report.ControlPlanesReady() != good || report.Reachable() != test.works {
 				t.Errorf("Inspect reports:\n%v", report)
 			}
-			audit, err := w.Client.Audit(t.Context(), endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{w.Spec.NodeGroup.Cluster}}, nil)
+			audit, err := w.Client.Audit(t.Context(), w.auditScope(), nil)
 			check(t, err)
 			var kind endpoint.FindingKind
 			for _, finding := range audit.Findings {
