@@ -77,7 +77,7 @@ type UnregisterOptions struct {
 // Unregister deletes only a registration in the node group of the service that returned the Endpoint, and
 // success says nothing about other node groups. If the private endpoint connected to another service when it
 // was obtained or last refreshed, and no read has shown a registration in this node group, the error matches
-// [ErrMismatch]. Get the endpoint from the service of its own node group instead. If a read has shown a
+// [ErrMismatch]. Get the endpoint from the node group that it connects to instead. If a read has shown a
 // registration here, Unregister treats it as the leftover that you want to delete, and can succeed once it is gone.
 // If the cluster has been deleted, the error matches [ErrNotFound].
 //

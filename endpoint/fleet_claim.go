@@ -183,8 +183,8 @@ func (m *member) specChanged() bool {
 	return !sameShape(m.spec, m.Owned.Spec) || !m.mayBeAt(m.Owned.Spec.NodeGroup, m.spec.NodeGroup)
 }
 
-// mayBe reports whether Azure has a private endpoint that does not differ from a spec, nor from the
-// resource ID of a service unless that is "".
+// mayBe reports whether Azure has a private endpoint that does not differ from a spec. If target is
+// the resource ID of a service, the endpoint must not connect to another service.
 func (s EndpointSnapshot) mayBe(spec Spec, target string) bool {
 	otherTarget := target != "" && s.ServiceID != "" && !targets(s.ServiceID, "", ServiceSnapshot{ResourceID: target}, true)
 	return s.ProvisioningState != "" && len(s.fromSpec(spec)) == 0 && !otherTarget
