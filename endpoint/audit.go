@@ -65,7 +65,8 @@ func (c *Client) maxVerdictAge() time.Duration {
 // cluster, two for each of its node groups, one to list the projects and one for each project, or more
 // where a list has several pages. The second look reads a node group's cluster, service and list again,
 // or each project's list for an endpoint of an unknown cluster. For an endpoint that is not Approved, Audit also
-// reads the service of each node group outside the scope that lists it.
+// reads the service of each node group outside the scope that lists it. Before it marks a host name as safe
+// to delete, Audit lists the subscriptions again and reads each endpoint whose IP address it does not know.
 //
 // A part of the scope that cannot be read is left out, with every conclusion that needs it, and
 // is named by an error that comes with the audit of the rest. The audit is nil only
@@ -85,11 +86,10 @@ func (c *Client) Audit(ctx context.Context, scope AuditScope, options *AuditOpti
 	if options == nil {
 		options = &AuditOptions{}
 	}
-	auditing := newAuditing(c)
-	auditing.look(ctx, subscriptions, clusters)
+	auditing := newAuditing(c, AuditScope{SubscriptionIDs: subscriptions, ClusterIDs: clusters})
+	auditing.look(ctx)
 	if ctx.Err() == nil {
 		auditing.judge(ctx, options.Interval)
-		auditing.spareWorkingHosts()
 	}
 	if ctx.Err() != nil {
 		return nil, asError(op, "", ctx.Err())
@@ -134,6 +134,7 @@ func (a *auditing) judge(ctx context.Context, interval time.Duration) {
 			readAt[i] = list.started // the list is shared with earlier candidates
 		}
 	}
+	a.spareWorkingHosts(ctx)
 	for i, at := range readAt {
 		if time.Since(at) > a.client.maxVerdictAge() && len(a.findings[i].SafeToDelete) > 0 {
 			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, lookAgain

@@ -1,51 +1,77 @@
 package endpoint
 
 import (
+	"context"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // clusterAddress is an IP address at which a cluster may be reached.
 type clusterAddress struct{ cluster, ip string }
 
+// addressUsers contains the IDs of the private endpoints that work or may work soon, by address.
+type addressUsers map[clusterAddress]string
+
+// add keeps the smallest ID for an address, so that the result does not depend on the order of a map.
+func (u addressUsers) add(cluster, ip, id string) {
+	address := clusterAddress{cluster, ip}
+	if other, taken := u[address]; ip != "" && (!taken || id < other) {
+		u[address] = id
+	}
+}
+
+// hasStrayHost reports whether a finding would let the caller delete a host name that points to an IP
+// address that the registration's own private endpoint does not have.
+func (a *auditing) hasStrayHost(i int) bool {
+	f := a.findings[i]
+	return f.Connection.Host != "" && slices.Contains(f.SafeToDelete, OriginTiDBCloud) && a.found[i].endpoint.PrivateIPAddress != f.Connection.PrivateIPAddress
+}
+
 // spareWorkingHosts withdraws the verdict on each registration whose host name may still reach the
 // cluster, because Azure has given its IP address to another private endpoint.
-func (a *auditing) spareWorkingHosts() {
-	users := a.addressUsers()
+func (a *auditing) spareWorkingHosts(ctx context.Context) {
+	var stray []int
 	for i := range a.findings {
+		if a.hasStrayHost(i) {
+			stray = append(stray, i)
+		}
+	}
+	if len(stray) == 0 {
+		return
+	}
+	users := a.knownUsers()
+	listed := a.readUsers(ctx, users)
+	for _, i := range stray {
 		f := &a.findings[i]
-		user := users[clusterAddress{f.NodeGroup.Cluster, f.Connection.PrivateIPAddress}]
-		unchanged := a.found[i].endpoint.PrivateIPAddress == f.Connection.PrivateIPAddress // its own endpoint still has the address
-		switch {
-		case unchanged || f.Connection.Host == "" || !slices.Contains(f.SafeToDelete, OriginTiDBCloud):
+		switch user := users[clusterAddress{f.NodeGroup.Cluster, f.Connection.PrivateIPAddress}]; {
 		case user != "":
 			f.SafeToDelete = nil
 			f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
 				failure.Text(lastSegment(user)) + " and may still work. Then delete the registration in the TiDB Cloud console[ or with {Endpoint.Unregister}]"
-		case a.partlyRead[f.NodeGroup.Cluster]:
+		case !listed || a.partlyRead[f.NodeGroup.Cluster]:
 			f.SafeToDelete = nil
 			f.Advice = "run the audit again when all of the cluster's endpoints can be read, because one of them may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
 		}
 	}
 }
 
-// addressUsers returns the IDs of the private endpoints that work or may work soon, by address. A
-// registration counts unless both reads have shown its private endpoint as missing or dead.
-func (a *auditing) addressUsers() map[clusterAddress]string {
-	users, broken := map[clusterAddress]string{}, map[string]bool{}
+// knownUsers returns the users that the audit has already read. A registration counts unless both reads
+// have shown its private endpoint as missing or dead.
+func (a *auditing) knownUsers() addressUsers {
+	users, broken := addressUsers{}, map[string]bool{}
 	for i, found := range a.found {
-		if e := found.endpoint; !e.alive() {
+		if e := found.endpoint; e.alive() {
+			users.add(found.service.NodeGroup.Cluster, e.PrivateIPAddress, found.id)
+		} else {
 			broken[e.Connection.ID] = len(a.findings[i].SafeToDelete) > 0
-		} else if e.PrivateIPAddress != "" {
-			users[clusterAddress{found.service.NodeGroup.Cluster, e.PrivateIPAddress}] = found.id
 		}
 	}
 	add := func(cluster string, c Connection) {
-		address := clusterAddress{cluster, c.PrivateIPAddress}
-		usable := (c.Status == StatusActive || c.Status == StatusPending) && c.PrivateIPAddress != "" && !broken[c.ID]
-		if other, taken := users[address]; usable && (!taken || c.EndpointID < other) { // independent of the map's order
-			users[address] = c.EndpointID
+		if (c.Status == StatusActive || c.Status == StatusPending) && !broken[c.ID] {
+			users.add(cluster, c.PrivateIPAddress, c.EndpointID)
 		}
 	}
 	for _, listed := range a.connections {
@@ -61,4 +87,51 @@ func (a *auditing) addressUsers() map[clusterAddress]string {
 		}
 	}
 	return users
+}
+
+// readUsers lists the subscriptions again and adds each live endpoint of an audited cluster to users,
+// whether or not it is registered. It reports whether every list succeeded.
+func (a *auditing) readUsers(ctx context.Context, users addressUsers) bool {
+	var unknown []privatelink.PrivateEndpointID
+	clusters := map[privatelink.PrivateEndpointID][]string{}
+	for _, subscription := range a.scope.SubscriptionIDs {
+		listed, err := a.list(ctx, subscription)
+		if err != nil {
+			return false
+		}
+		for _, endpoint := range listed {
+			if first := a.endpoints[strings.ToLower(endpoint.ID.String())]; first.ETag != "" && first.ETag == endpoint.ETag {
+				endpoint = first
+			}
+			clusters[endpoint.ID] = a.reachedClusters(endpoint)
+			if len(clusters[endpoint.ID]) > 0 && endpoint.PrivateIPAddress == "" {
+				unknown = append(unknown, endpoint.ID)
+			}
+			for _, cluster := range clusters[endpoint.ID] {
+				users.add(cluster, endpoint.PrivateIPAddress, endpoint.ID.String())
+			}
+		}
+	}
+	for _, read := range a.readEndpoints(ctx, unknown) {
+		for _, cluster := range clusters[read.id] {
+			users.add(cluster, read.endpoint.PrivateIPAddress, read.id.String())
+			// A failed creation can leave an endpoint without an address for good.
+			if read.endpoint.PrivateIPAddress == "" && read.endpoint.ProvisioningState != privatelink.ProvisioningStateFailed {
+				a.partlyRead[cluster] = true
+			}
+		}
+	}
+	return true
+}
+
+// reachedClusters returns the audited clusters that an endpoint's live connections may connect to.
+func (a *auditing) reachedClusters(endpoint privatelink.PrivateEndpoint) (clusters []string) {
+	for _, connection := range endpoint.Connections {
+		for group, service := range a.groups {
+			if !dead(connection.Status) && targets(connection.ServiceID, connection.Status, service, true) {
+				clusters = append(clusters, group.Cluster)
+			}
+		}
+	}
+	return clusters
 }

@@ -84,11 +84,12 @@ func TestAuditAliases(t *testing.T) {
 		}
 		return e
 	}
-	a := newAuditing(nil)
+	a := newAuditing(nil, AuditScope{})
 	a.groups[group] = ServiceSnapshot{NodeGroup: group, ResourceID: servicePrefix + "pls"}
 	registered, other := endpoint("registered", alias), endpoint("other", strings.ToUpper(alias[:3])+alias[3:])
 	a.learn([]Connection{{EndpointID: strings.ToUpper(registered.ID.String()), NodeGroup: group, Status: StatusPending}})
-	a.learnAliases(map[string]privatelink.PrivateEndpoint{strings.ToLower(registered.ID.String()): registered, "other": other})
+	a.endpoints = map[string]privatelink.PrivateEndpoint{strings.ToLower(registered.ID.String()): registered, "other": other}
+	a.learnAliases()
 	if seen, ok := a.see(t.Context(), registered); !ok || !seen.verdict().targets || seen.service.NodeGroup != group || seen.endpoint.Connection.Status != StatusPending {
 		t.Errorf("registered: %+v, %v", seen, ok)
 	}

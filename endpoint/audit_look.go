@@ -16,17 +16,19 @@ import (
 // auditing holds what an audit has read and found so far.
 type auditing struct {
 	client *Client
+	scope  AuditScope
 
-	groups        map[NodeGroupID]ServiceSnapshot // the services of those that were listed in full
-	services      map[string]ServiceSnapshot      // by resource ID or alias in lower case
-	providers     map[string]bool                 // TiDB Cloud's own subscriptions, in lower case
-	subscriptions []string                        // those that were listed in full, in lower case
-	projects      map[string]bool                 // visible to the API key; "" if unknown
+	endpoints     map[string]privatelink.PrivateEndpoint // the first read, by ID in lower case
+	groups        map[NodeGroupID]ServiceSnapshot        // the services of those that were listed in full
+	services      map[string]ServiceSnapshot             // by resource ID or alias in lower case
+	providers     map[string]bool                        // TiDB Cloud's own subscriptions, in lower case
+	subscriptions []string                               // those that were listed in full, in lower case
+	projects      map[string]bool                        // visible to the API key; "" if unknown
 	connections   byEndpoint
 	relisted      map[NodeGroupID]connectionList // for the second reads
 	rereads       cache                          // the second read of each endpoint service and project
 	firstReads    cache                          // the endpoint services of node groups outside the scope
-	partlyRead    map[string]bool                // the clusters with a node group or a registered endpoint that could not be read
+	partlyRead    map[string]bool                // the clusters with a node group or an endpoint that could not be read
 	// allProjects means that projects contains every project that the API key can see.
 	allProjects bool
 	// unlisted means that a failed request may hide the registrations of an unknown service.
@@ -37,41 +39,41 @@ type auditing struct {
 	problems []error   // what could not be read
 }
 
-func newAuditing(c *Client) *auditing {
+func newAuditing(c *Client, scope AuditScope) *auditing {
 	return &auditing{
-		client: c, groups: map[NodeGroupID]ServiceSnapshot{}, services: map[string]ServiceSnapshot{}, providers: map[string]bool{}, projects: map[string]bool{}, connections: byEndpoint{},
+		client: c, scope: scope, endpoints: map[string]privatelink.PrivateEndpoint{},
+		groups: map[NodeGroupID]ServiceSnapshot{}, services: map[string]ServiceSnapshot{}, providers: map[string]bool{}, projects: map[string]bool{}, connections: byEndpoint{},
 		relisted: map[NodeGroupID]connectionList{}, partlyRead: map[string]bool{},
 	}
 }
 
 // look lists what is in scope in both clouds.
-func (a *auditing) look(ctx context.Context, subscriptions, clusters []string) {
-	for _, cluster := range clusters {
+func (a *auditing) look(ctx context.Context) {
+	for _, cluster := range a.scope.ClusterIDs {
 		a.problem(a.lookAtCluster(ctx, cluster))
 	}
 	earlier := len(a.problems)
 	unread := slices.ContainsFunc(a.problems, func(err error) bool { return !errors.Is(err, ErrNotFound) })
 	a.lookElsewhere(ctx)
 	a.unlisted = len(a.problems) > earlier || unread && !a.allProjects
-	endpoints := map[string]privatelink.PrivateEndpoint{} // by ID in lower case
-	for _, subscription := range subscriptions {
+	for _, subscription := range a.scope.SubscriptionIDs {
 		found, err := a.list(ctx, subscription)
 		if a.problem(err); err == nil {
 			a.subscriptions = append(a.subscriptions, strings.ToLower(subscription))
 		}
 		for _, endpoint := range found {
-			endpoints[strings.ToLower(endpoint.ID.String())] = endpoint
+			a.endpoints[strings.ToLower(endpoint.ID.String())] = endpoint
 		}
 	}
-	missing := a.readRegistered(ctx, endpoints)
-	a.learnAliases(endpoints)
-	for _, key := range slices.Sorted(maps.Keys(endpoints)) {
-		if found, ok := a.see(ctx, endpoints[key]); ok {
+	missing := a.readRegistered(ctx)
+	a.learnAliases()
+	for _, key := range slices.Sorted(maps.Keys(a.endpoints)) {
+		if found, ok := a.see(ctx, a.endpoints[key]); ok {
 			a.found = append(a.found, found)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(a.connections)) {
-		endpoint, exists := endpoints[key]
+		endpoint, exists := a.endpoints[key]
 		for _, connection := range a.registrations(key) {
 			if found := pairUp(endpoint, a.groups[connection.NodeGroup], connection); missing[key] || exists && found.reusedFor != "" {
 				a.found = append(a.found, found)
@@ -92,44 +94,25 @@ func (a *auditing) inScope(c Connection) bool {
 }
 
 // readRegistered reads the registered endpoints that the lists omit or show without an IP address,
-// and updates endpoints. It returns those that Azure says do not exist.
-func (a *auditing) readRegistered(ctx context.Context, endpoints map[string]privatelink.PrivateEndpoint) (missing map[string]bool) {
-	type read struct {
-		id       privatelink.PrivateEndpointID
-		endpoint privatelink.PrivateEndpoint
-		err      error
-	}
-	var reads []*read
+// and updates a.endpoints. It returns those that Azure says do not exist.
+func (a *auditing) readRegistered(ctx context.Context) (missing map[string]bool) {
+	var ids []privatelink.PrivateEndpointID
 	for _, key := range slices.Sorted(maps.Keys(a.connections)) {
 		connection := best(a.registrations(key))
 		id, err := privatelink.ParsePrivateEndpointID(connection.EndpointID)
-		listed, ok := endpoints[key]
+		listed, ok := a.endpoints[key]
 		if err == nil && slices.Contains(a.subscriptions, strings.ToLower(id.SubscriptionID)) && (!ok || connection.Status == StatusActive && listed.PrivateIPAddress == "") {
-			reads = append(reads, &read{id: id})
+			ids = append(ids, id)
 		}
 	}
-	var running sync.WaitGroup
-	slots := make(chan struct{}, defaultConcurrency)
-	for _, r := range reads {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			r.err = guard("audit endpoint", r.id.String(), func() (err error) {
-				r.endpoint, err = a.client.azure.GetPrivateEndpoint(ctx, r.id, nil)
-				return err
-			})
-		})
-	}
-	running.Wait()
-
 	missing = map[string]bool{}
-	var unread []*read
-	for _, r := range reads {
+	var unread []endpointRead
+	for _, r := range a.readEndpoints(ctx, ids) {
 		key := strings.ToLower(r.id.String())
-		_, listed := endpoints[key]
+		_, listed := a.endpoints[key]
 		switch {
 		case r.err == nil:
-			endpoints[key] = r.endpoint
+			a.endpoints[key] = r.endpoint
 		case errors.Is(r.err, ErrNotFound):
 			missing[key] = !listed
 		default:
@@ -143,6 +126,33 @@ func (a *auditing) readRegistered(ctx context.Context, endpoints map[string]priv
 		a.problem(wrap("audit "+strconv.Itoa(len(unread))+" of the registered endpoints, including", unread[0].id.String(), unread[0].err))
 	}
 	return missing
+}
+
+// endpointRead is the result of reading one private endpoint.
+type endpointRead struct {
+	id       privatelink.PrivateEndpointID
+	endpoint privatelink.PrivateEndpoint
+	err      error
+}
+
+// readEndpoints reads private endpoints with their IP addresses, several at a time.
+func (a *auditing) readEndpoints(ctx context.Context, ids []privatelink.PrivateEndpointID) []endpointRead {
+	reads := make([]endpointRead, len(ids))
+	var running sync.WaitGroup
+	slots := make(chan struct{}, defaultConcurrency)
+	for i, id := range ids {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			r := &reads[i]
+			r.id, r.err = id, guard("audit endpoint", id.String(), func() (err error) {
+				r.endpoint, err = a.client.azure.GetPrivateEndpoint(ctx, id, nil)
+				return err
+			})
+		})
+	}
+	running.Wait()
+	return reads
 }
 
 // pairUp joins a service's connection with the private endpoint of its name, which may be the zero
@@ -255,11 +265,11 @@ func (a *auditing) list(ctx context.Context, subscription string) (endpoints []p
 
 // learnAliases takes the aliases of services from the endpoints that TiDB Cloud
 // lists: Azure does not show a service's alias to its consumers.
-func (a *auditing) learnAliases(endpoints map[string]privatelink.PrivateEndpoint) {
-	for _, key := range slices.Sorted(maps.Keys(endpoints)) {
+func (a *auditing) learnAliases() {
+	for _, key := range slices.Sorted(maps.Keys(a.endpoints)) {
 		for _, listed := range a.connections[key] {
 			service := a.groups[listed.NodeGroup]
-			if target := connectionTo(endpoints[key], service).ServiceID; aliasOf(target, service) {
+			if target := connectionTo(a.endpoints[key], service).ServiceID; aliasOf(target, service) {
 				a.services[strings.ToLower(target)] = service
 			}
 		}

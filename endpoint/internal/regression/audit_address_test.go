@@ -272,3 +272,64 @@ func TestAuditSparesAHostNameThatWorksThroughAnUnreadableEndpointWithAWrongAddre
 		w.wantHostNameKept(audit, old)
 	})
 }
+
+// Another endpoint has the IP address of a leftover registration, and TiDB Cloud does not show that address
+// when Audit reads it. Only Azure can show that the old host name works, or is about to work again.
+func TestAuditSparesAHostNameWhoseNewUserOnlyAzureShows(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ before, during, after func(testbed, endpoint.Spec) }{
+		"not accepted yet": {
+			before: func(w testbed, spec endpoint.Spec) { w.createInAzure(spec, w.ServiceID) },
+			after:  func(w testbed, spec endpoint.Spec) { w.connect(spec) },
+		},
+		"created during the audit": {
+			during: func(w testbed, spec endpoint.Spec) { w.createInAzure(spec, w.ServiceID) },
+			after:  func(w testbed, spec endpoint.Spec) { w.connect(spec) },
+		},
+		"being registered with a wrong address": {
+			before: func(w testbed, spec endpoint.Spec) { w.createInAzure(spec, w.ServiceID); w.register(spec, "10.0.0.99") },
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+			old, renamed := w.leaveRegistration()
+			do := func(step func(testbed, endpoint.Spec)) {
+				if step != nil {
+					step(w, renamed)
+				}
+			}
+			do(tc.before)
+			audits := make(chan *endpoint.Audit)
+			go func() { audits <- w.audit(w.process(), w.Spec.NodeGroup.Cluster) }()
+			time.Sleep(10 * time.Second)
+			do(tc.during)
+			audit := <-audits
+			do(tc.after)
+			time.Sleep(time.Hour)
+			w.wantHostNameKept(audit, old)
+		})
+	}
+}
+
+// Audit marks a leftover registration as safe to delete only if a second list shows that no endpoint has its address.
+func TestAuditNeedsASecondListToCallAHostNameUnused(t *testing.T) {
+	t.Parallel()
+	for name, listed := range map[string]bool{"the list succeeds": true, "the list fails": false} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.leaveRegistration()
+			if !listed {
+				time.AfterFunc(10*time.Second, func() {
+					check(t, w.Simulator.InjectFault(simulator.Fault{
+						Method: http.MethodGet, Path: "/subscriptions/" + w.Spec.EndpointID.SubscriptionID + "/providers/Microsoft.Network/privateEndpoints",
+						Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 10 * time.Minute,
+					}))
+				})
+			}
+			findings := w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings
+			if len(findings) != 1 || slices.Contains(findings[0].SafeToDelete, endpoint.OriginTiDBCloud) != listed {
+				t.Errorf("findings = %+v, want one with safe to delete = %t", findings, listed)
+			}
+		})
+	}
+}
