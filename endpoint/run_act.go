@@ -256,7 +256,7 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 		}
 		return r.client.azure.BeginCreatePrivateEndpoint(ctx, now.ID, parameters, nil)
 	}
-	parameters.Tags = r.tagsForExisting(ctx)
+	parameters.Tags = r.tagsForExisting()
 	return r.client.azure.BeginRepairPrivateEndpoint(ctx, now.ID, parameters, nil)
 }
 

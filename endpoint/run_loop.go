@@ -6,6 +6,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
@@ -39,6 +40,7 @@ func (r *run) finish(ctx context.Context) error {
 
 // step reads or makes one change, and decides what comes next.
 func (r *run) step(ctx context.Context) error {
+	r.sparesOwnerTags = ownertag.Spared(ctx)
 	if r.slots != nil {
 		select {
 		case r.slots <- struct{}{}:

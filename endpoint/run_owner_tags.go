@@ -7,13 +7,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
-// tagsForExisting returns the tags to write to a private endpoint that exists. Somebody may have
+// tagsForExisting returns the tags that an existing private endpoint should have. Somebody may have
 // handed it over to another named fleet, and writing the ownership tags would take it back.
-func (r *run) tagsForExisting(ctx context.Context) map[string]string {
-	tags := maps.Clone(r.spec.Tags)
-	if _, ok := ownertag.FromContext(ctx); ok && !ownertag.Overrides(ctx) {
-		maps.DeleteFunc(tags, func(name, _ string) bool { return ownertag.Reserved(name) })
+func (r *run) tagsForExisting() map[string]string {
+	if !r.sparesOwnerTags {
+		return r.spec.Tags
 	}
+	tags := maps.Clone(r.spec.Tags)
+	maps.DeleteFunc(tags, func(name, _ string) bool { return ownertag.Reserved(name) })
 	return tags
 }
 
@@ -28,7 +29,7 @@ func (r *run) keepOwnerTags(ctx context.Context) {
 	}
 	ownertag.NoteReplaced(ctx, e.id.String(), e.tags)
 	r.successorTags = map[string]string{}
-	maps.Copy(r.successorTags, r.tagsForExisting(ctx))
+	maps.Copy(r.successorTags, r.tagsForExisting())
 	for name, value := range e.tags {
 		if ownertag.Reserved(name) && ownertag.Value(r.successorTags, name) == "" {
 			r.successorTags[name] = value

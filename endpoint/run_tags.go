@@ -52,7 +52,7 @@ func (r *run) tagWarning() string {
 	if !r.goal.preflight {
 		return "" // only Connect and its variants compare tags
 	}
-	difference := r.endpoint.tagDifference(r.spec.Tags)
+	difference := r.endpoint.tagDifference(r.tagsForExisting())
 	switch state := r.endpoint.Snapshot().ProvisioningState; {
 	case difference == "" || !r.spec.UpdateTags:
 		return difference
@@ -69,7 +69,7 @@ func (r *run) beginUpdateTags(ctx context.Context) error {
 	r.begin(ActionUpdateTags)
 	checked := r.endpoint.Snapshot()
 	options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{IfSubnetID: checked.SubnetID, IfNetworkInterfaceID: checked.NetworkInterfaceID}
-	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(promptly(ctx), id, r.tagsForExisting(ctx), options)
+	poller, err := r.client.azure.BeginUpdatePrivateEndpointTags(promptly(ctx), id, r.tagsForExisting(), options)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		r.Begun.set(ActionUpdateTags, false)

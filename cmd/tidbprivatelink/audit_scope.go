@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -93,9 +95,12 @@ func (s *session) pausedClusters(ctx context.Context, ids []string) (warnings []
 // whyUnreadable explains why the private endpoints of a subscription cannot be listed, or returns "".
 func (s *session) whyUnreadable(ctx context.Context, subscription string) string {
 	_, err := s.azure.NewListPrivateEndpointsPager(subscription, nil).NextPage(ctx)
+	var response *azcore.ResponseError
 	switch {
 	case err == nil:
 		return ""
+	case errors.As(err, &response) && response.ErrorCode == "SubscriptionNotFound":
+		return "Your Azure credential cannot list the private endpoints in this subscription, which may belong to another tenant or have been deleted"
 	case errors.Is(err, endpoint.ErrPermission), errors.Is(err, endpoint.ErrAuthentication), errors.Is(err, endpoint.ErrNotFound):
 		return "Your Azure credential cannot list the private endpoints in this subscription"
 	}

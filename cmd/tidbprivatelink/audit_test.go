@@ -357,3 +357,18 @@ func TestAuditDoesNotNameAnEndpointThatIsBeingRecreated(t *testing.T) {
 		}
 	})
 }
+
+// Azure hides another tenant's subscription. The audit must not advise the user to try again.
+func TestAuditSkipsAnotherTenantsSubscription(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		subscription := f.sim.AddSubscription(simulator.AzureRoleOwner)
+		_, err := f.sim.AddEndpoint(simulator.Endpoint{Name: "partner", SubnetID: f.sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: subscription})})
+		f.check(err)
+		time.Sleep(time.Hour)
+		f.check(f.sim.InjectFault(simulator.Fault{Path: "/subscriptions/" + subscription + "/**", Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "SubscriptionNotFound", Times: -1}))
+		_, warnings, err := f.s.scope(t.Context(), nil, nil)
+		if f.check(err); len(warnings) != 1 || !strings.Contains(warnings[0], "credential cannot list") {
+			t.Errorf("got warnings %q, want one about the credential", warnings)
+		}
+	})
+}

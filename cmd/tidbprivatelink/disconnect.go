@@ -63,7 +63,7 @@ group, and otherwise prints a warning. A subnet saved in a profile is not used f
 		},
 		flags: func(flags *pflag.FlagSet) {
 			n.flags(flags)
-			pastedVar(flags, &w.subnet, "subnet", "Delete the endpoint only if it is in this `subnet` (resource ID or VNET/SUBNET)")
+			pastedVar(flags, &w.subnet, "subnet", "Delete the endpoint only if it is in this `subnet`. Pass a resource ID, or "+shortSubnetHelp)
 			flags.BoolVar(&dryRun, "dry-run", false, "Show what would be deleted without deleting it (exit code 3 if there is anything to delete)")
 			flags.BoolVarP(&yes, "yes", "y", false, "Delete without prompting for confirmation")
 		},

@@ -41,6 +41,7 @@ func (n names) findDeletionTwice(ctx context.Context, s *session, w wish, text s
 // so that the command can be repeated.
 func (n names) findDeletion(ctx context.Context, s *session, w wish, text string) (d deletion, err error) {
 	n.warnOfIgnoredGroup(s, w, text)
+	n.warnOfDistantSubnet(s, w.subnet, text)
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	switch {
@@ -195,7 +196,7 @@ func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scop
 		return searchFailed(other.Name, ctx.Err())
 	case len(matches) > 0:
 		return misused("the name %q refers to %s, but %s, which has %s; pass the resource ID of the endpoint to delete", other.Name, selected, why, strings.Join(matches, " and "))
-	case errors.Is(found.azureErr, endpoint.ErrTemporary), absent(found.azureErr): // an empty list is not a 404
+	case errors.Is(found.azureErr, endpoint.ErrTemporary), errors.Is(found.azureErr, endpoint.ErrNotFound): // an empty list is not a 404
 		return searchFailed(other.Name, found.azureErr)
 	case errors.Is(found.tidbErr, endpoint.ErrTemporary), found.tidbErr != nil && inScope:
 		return searchFailed(other.Name, found.tidbErr)

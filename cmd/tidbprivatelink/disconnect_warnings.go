@@ -16,7 +16,7 @@ import (
 // warnOfOverriddenFlags warns if the resource ID in text contradicts a flag. It prints the warning at
 // once, so that the user sees it before the prompt.
 func (n names) warnOfOverriddenFlags(s *session, w wish, text string) {
-	if nameAlone(text) || strings.Count(typedID(w.subnet), "/") == 1 { // the flags locate VNET/SUBNET
+	if nameAlone(text) || shortSubnet(w.subnet) { // the flags locate VNET/SUBNET
 		return
 	}
 	id, err := n.endpointID(s.defaults, privatelink.SubnetID{}, text)

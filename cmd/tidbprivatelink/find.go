@@ -21,6 +21,9 @@ func nameAlone(text string) bool { return !strings.Contains(text, "/") }
 
 // locate builds an endpoint's ID from the command line and the defaults, without sending a request.
 func (n names) locate(d defaults, w wish, text string) (id privatelink.PrivateEndpointID, err error) {
+	if !nameAlone(text) {
+		return n.endpointID(d, privatelink.SubnetID{}, text)
+	}
 	subnet, err := n.subnetID(d, cmp.Or(w.subnet, d.subnet))
 	if err != nil && w.subnet != "" {
 		return id, usage("--subnet", err)
@@ -60,6 +63,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 		return spec, err
 	}
 	n.warnOfIgnoredGroup(s, w, text)
+	n.warnOfDistantSubnet(s, w.subnet, text)
 	id, err := n.locate(s.defaults, w, text)
 	var unnamed *unnamedError
 	if errors.As(err, &unnamed) {
@@ -76,6 +80,7 @@ func (n names) find(ctx context.Context, s *session, w wish, text string) (spec 
 func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (endpoint.Spec, error) {
 	if w.subnet != "" || s.defaults.subnet != "" {
 		n.warnOfIgnoredGroup(s, w, text)
+		n.warnOfDistantSubnet(s, cmp.Or(w.subnet, s.defaults.subnet), text)
 		return n.newSpec(s.defaults, w, text)
 	}
 	spec, err := n.find(ctx, s, w, text)

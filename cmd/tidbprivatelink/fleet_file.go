@@ -38,7 +38,7 @@ func fleetFields() [][2]string {
 		{"nodeGroup", "ID of the cluster's node group"},
 		{"subscription", "ID of the endpoint's Azure subscription"},
 		{"resourceGroup", "Name of the endpoint's resource group"},
-		{"subnet", "Resource ID of the subnet, or VNET/SUBNET in the endpoint's resource group"},
+		{"subnet", "Resource ID of the subnet, or VNET/SUBNET in the resource group from the file, then --resource-group, then your profile, then the endpoint's resource ID"},
 		{"ip", "Static private IPv4 address (default: assigned by Azure)"},
 		{"nic", "Name of the network interface (default: chosen by Azure)"},
 		{"message", "Connection request message for TiDB Cloud, up to 140 characters"},

@@ -55,25 +55,18 @@ func (r *fleetRun) warnOfUnowned(ctx context.Context, errs []error) {
 	if r.file.Name == "" {
 		return
 	}
-	s, groups, byCluster := r.session, map[string]groupListing{}, map[string][]string{}
+	s, groups, byCluster := r.session, groupListings{}, map[string][]string{}
 	for i, m := range r.members {
 		id := m.Spec.EndpointID
 		if !s.progress.fleet.created[strings.ToLower(id.String())] {
 			continue
 		}
-		group := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
-		if _, read := groups[group]; !read {
-			groups[group] = s.listGroup(ctx, id)
-		}
 		// A replacement gets the ownership tags of its predecessor, so the spec is only a fallback.
 		tags := m.Spec.Tags
-		if groups[group].err == nil {
-			azure, err := s.completed(ctx, id, groups[group].endpoints[strings.ToLower(id.Name)], false)
-			if azure.ProvisioningState != "" {
-				tags = azure.Tags
-			} else if err == nil && errs[i] != nil {
-				continue // the creation failed
-			}
+		if azure, err := groups.read(ctx, s, id); azure.ProvisioningState != "" {
+			tags = azure.Tags
+		} else if err == nil && errs[i] != nil {
+			continue // the creation failed
 		}
 		if ownertag.Value(tags, ownertag.Fleet) == "" {
 			cluster := strings.TrimSuffix(m.Spec.NodeGroup.Cluster+"/"+m.Spec.NodeGroup.ID, "/")

@@ -44,7 +44,7 @@ func (r *fleetRun) planMembers(ctx context.Context) []planItem {
 	r.session.progress.named = true
 	items := make([]planItem, len(r.members))
 	specs, entries := r.readable()
-	for result := range r.session.client.PlanAll(ctx, specs, &endpoint.PlanAllOptions{Concurrency: r.options.concurrency}) {
+	for result := range r.owner.PlanAll(ctx, specs, &endpoint.PlanAllOptions{Concurrency: r.options.concurrency}) {
 		items[entries[result.Index]] = planItem{plan: result.Plan, err: result.Err}
 	}
 	for i, m := range r.members {

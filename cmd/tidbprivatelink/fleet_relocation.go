@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,21 +19,14 @@ import (
 // group. Applying them would create each endpoint again, and pruning would delete the original.
 func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) error {
 	var problems entryProblems
-	groups, unchecked := map[string]groupListing{}, map[string][]string{}
+	groups, unchecked := groupListings{}, map[string][]string{}
 	for i, spec := range specs {
 		group := spec.SubnetID.ResourceGroupName
 		if r.statesGroup(i) || strings.EqualFold(spec.EndpointID.ResourceGroupName, group) {
 			continue
 		}
 		id := privatelink.PrivateEndpointID{SubscriptionID: spec.SubnetID.SubscriptionID, ResourceGroupName: group, Name: spec.EndpointID.Name}
-		key := strings.ToLower(id.SubscriptionID + "/" + group)
-		if _, read := groups[key]; !read {
-			groups[key] = r.session.listGroup(ctx, id)
-		}
-		existing, err := groups[key].endpoints[strings.ToLower(id.Name)], groups[key].err
-		if err == nil { // Azure can omit what the role may not read, instead of denying the list
-			existing, err = r.session.completed(ctx, id, existing, false)
-		}
+		existing, err := groups.read(ctx, r.session, id)
 		if errors.Is(err, endpoint.ErrPermission) { // the role need not cover endpoints in the subnet's group
 			unchecked[group] = append(unchecked[group], id.Name)
 		} else if err != nil {
@@ -60,6 +54,20 @@ func (r *fleetRun) warnOfIgnoredGroup(specs []endpoint.Spec) {
 	}
 	if len(ignoring) > 0 {
 		r.warn(ignoring, ignoredGroup(r.session.defaults), `to select a group, set "resourceGroup" in the file or pass --resource-group`)
+	}
+}
+
+// warnOfDistantSubnets warns of the entries for which a default has located VNET/SUBNET away from the endpoint.
+func (r *fleetRun) warnOfDistantSubnets(specs []endpoint.Spec) {
+	d, byProblem := r.session.defaults, map[string][]string{}
+	for i, entry := range r.file.Endpoints {
+		n, w := entry.over(r.file.withDefaults(r.options.names, r.options.wish))
+		if problem := n.distantSubnet(d, cmp.Or(w.subnet, d.subnet), entry.Endpoint); problem != "" {
+			byProblem[problem] = append(byProblem[problem], specs[i].EndpointID.Name)
+		}
+	}
+	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
+		r.warn(byProblem[problem], problem, `to select a subnet, set "subnet" to its resource ID`)
 	}
 }
 

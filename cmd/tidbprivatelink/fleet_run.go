@@ -59,6 +59,7 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		r.members = r.owner.Members(ctx, specs)
 	}
 	r.warnOfIgnoredGroup(specs)
+	r.warnOfDistantSubnets(specs)
 	r.warnOfOtherFleets()
 	if o.deletes() {
 		if err := r.planDeletions(ctx, specs); err != nil {

@@ -101,7 +101,7 @@ func (m fleetMember) spec(d defaults, n names, w wish) (endpoint.Spec, error) {
 	}
 	inFile := m.Subnet != ""
 	if n, w = m.over(n, w); inFile {
-		if _, err := n.subnetID(d, w.subnet); err != nil {
+		if _, err := n.subnetFor(d, w.subnet, m.Endpoint); err != nil {
 			return endpoint.Spec{}, usage("subnet", err) // newSpec would blame the flag
 		}
 	}

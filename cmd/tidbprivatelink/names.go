@@ -124,7 +124,7 @@ func (n *names) newNamed(w *wish) func(defaults, []string) error {
 			return err
 		}
 		if subnet := cmp.Or(w.subnet, d.subnet); subnet != "" {
-			if _, bad := n.subnetID(d, subnet); bad != nil {
+			if _, bad := n.subnetFor(d, subnet, args[0]); bad != nil {
 				return err
 			}
 		}
@@ -157,9 +157,9 @@ func (n names) spec(d defaults, w wish, text string) (spec endpoint.Spec, err er
 	var badGroup, badSubnet, badID error
 	spec.NodeGroup, badGroup = n.group(d)
 	if w.subnet != "" {
-		spec.SubnetID, badSubnet = n.subnetID(d, w.subnet)
+		spec.SubnetID, badSubnet = n.subnetFor(d, w.subnet, text)
 	}
-	if badSubnet == nil { // which may name the subscription and the group
+	if badSubnet == nil || !nameAlone(text) { // a name may need the subnet's subscription and group
 		spec.EndpointID, badID = n.endpointID(d, spec.SubnetID, text)
 	}
 	if err := errors.Join(badGroup, usage("--subnet", badSubnet), badID); err != nil {
@@ -169,24 +169,6 @@ func (n names) spec(d defaults, w wish, text string) (spec endpoint.Spec, err er
 	spec.MaxReplacements, spec.Tags = w.maxReplacements, maps.Clone(w.tags)
 	spec.UpdateTags = w.updateTags
 	return spec, nil
-}
-
-// subnetID returns the ID of a subnet that text names: whole, or as NETWORK/SUBNET in the resource
-// group that is meant.
-func (n names) subnetID(d defaults, text string) (privatelink.SubnetID, error) {
-	text = typedID(text)
-	network, subnet, short := strings.Cut(text, "/")
-	id := privatelink.SubnetID{
-		SubscriptionID: cmp.Or(n.subscription, d.subscription), ResourceGroupName: cmp.Or(n.resourceGroup, d.resourceGroup),
-		VirtualNetworkName: network, Name: subnet,
-	}
-	if !short || network == "" || strings.Contains(subnet, "/") {
-		return privatelink.ParseSubnetID(text)
-	}
-	if missing := missingFlags(id.SubscriptionID, id.ResourceGroupName); missing != "" {
-		return id, misused("cannot locate subnet %q by name alone; pass its full resource ID, or add %s", text, missing)
-	}
-	return id, id.Validate()
 }
 
 // wish are the flags that say how an endpoint is to be.
@@ -199,7 +181,7 @@ type wish struct {
 
 // subnetFlag registers the flag that endpoints are created in.
 func (w *wish) subnetFlag(flags *pflag.FlagSet) {
-	pastedVar(flags, &w.subnet, "subnet", "Resource ID of the `subnet`, or VNET/SUBNET in the endpoint's resource group")
+	pastedVar(flags, &w.subnet, "subnet", "Resource ID of the `subnet`, or "+shortSubnetHelp)
 }
 
 // flags registers the flags that an existing endpoint can be compared with.

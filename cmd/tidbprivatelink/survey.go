@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -109,7 +108,7 @@ type groupListing struct {
 // because each endpoint that is not listed is then read individually.
 func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointID) groupListing {
 	all, err := s.privateEndpoints(ctx, id.SubscriptionID, id.ResourceGroupName)
-	if err != nil && !absent(err) && !errors.Is(err, endpoint.ErrPermission) {
+	if err != nil && !errors.Is(err, endpoint.ErrNotFound) && !errors.Is(err, endpoint.ErrPermission) {
 		return groupListing{err: err}
 	}
 	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}}
@@ -117,6 +116,22 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 		listing.endpoints[strings.ToLower(e.ID.Name)] = e
 	}
 	return listing
+}
+
+// groupListings caches the lists of resource groups by lowercase SUBSCRIPTION/GROUP.
+type groupListings map[string]groupListing
+
+// read returns a private endpoint, or the zero value if it does not exist. It lists each resource group once.
+func (g groupListings) read(ctx context.Context, s *session, id privatelink.PrivateEndpointID) (privatelink.PrivateEndpoint, error) {
+	key := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
+	if _, listed := g[key]; !listed {
+		g[key] = s.listGroup(ctx, id)
+	}
+	if err := g[key].err; err != nil {
+		return privatelink.PrivateEndpoint{}, err
+	}
+	// Azure can omit what the role may not read, instead of denying the list.
+	return s.completed(ctx, id, g[key].endpoints[strings.ToLower(id.Name)], false)
 }
 
 // privateEndpoints lists a resource group, or the whole subscription if group is "". With an
@@ -145,7 +160,7 @@ func (s *session) completed(ctx context.Context, id privatelink.PrivateEndpointI
 	if needsAddress && errors.Is(err, endpoint.ErrPermission) { // not every role may read the network interface
 		azure, err = s.azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
 	}
-	if absent(err) {
+	if errors.Is(err, endpoint.ErrNotFound) {
 		return privatelink.PrivateEndpoint{}, nil
 	}
 	if err == nil && needsAddress && azure.ETag != "" {
@@ -157,13 +172,6 @@ func (s *session) completed(ctx context.Context, id privatelink.PrivateEndpointI
 // revisionOf identifies an endpoint until its next change.
 func revisionOf(e privatelink.PrivateEndpoint) string {
 	return strings.ToLower(e.ID.String() + " " + e.NetworkInterfaceID + " " + e.ETag)
-}
-
-// absent reports whether an error proves that an Azure resource does not exist. A subscription is
-// also "not found" if it belongs to another tenant.
-func absent(err error) bool {
-	var response *azcore.ResponseError
-	return errors.Is(err, endpoint.ErrNotFound) && (!errors.As(err, &response) || response.ErrorCode != "SubscriptionNotFound")
 }
 
 // withAzure adds Azure's view to a snapshot. Of several connections, it uses the one to the service.

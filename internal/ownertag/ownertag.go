@@ -60,5 +60,9 @@ func WithOverrides(ctx context.Context) context.Context {
 	return context.WithValue(ctx, overrideKey{}, true)
 }
 
-// Overrides reports whether ctx came from [WithOverrides].
-func Overrides(ctx context.Context) bool { return ctx.Value(overrideKey{}) != nil }
+// Spared reports whether the reserved tags of an existing endpoint must be neither written nor compared
+// with its spec. That is the case if ctx came from [NewContext] and not from [WithOverrides].
+func Spared(ctx context.Context) bool {
+	_, ok := FromContext(ctx)
+	return ok && ctx.Value(overrideKey{}) == nil
+}

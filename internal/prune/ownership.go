@@ -78,6 +78,11 @@ func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *e
 	return f.Client.ConnectAll(ownertag.NewContext(ctx, f.Name), specs, options)
 }
 
+// PlanAll returns the plans of [Fleet.ConnectAll].
+func (f Fleet) PlanAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.PlanAllOptions) iter.Seq[endpoint.PlanAllResult] {
+	return f.Client.PlanAll(ownertag.NewContext(ctx, f.Name), specs, options)
+}
+
 func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool, known services) Member {
 	if f.Name == "" || exists && !f.owns(existing) {
 		return Member{Spec: spec, OtherFleet: ownertag.Value(existing.Tags, ownertag.Fleet)}
