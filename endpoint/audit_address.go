@@ -51,6 +51,9 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 			f.SafeToDelete = nil
 			f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
 				failure.Text(lastSegment(user)) + " and may still work. Then delete the registration in the TiDB Cloud console[ or with {Endpoint.Unregister}]"
+		case !a.inScope(f.Connection):
+			f.SafeToDelete = nil
+			f.Advice = "audit cluster " + failure.Text(f.NodeGroup.Cluster) + ", because one of its endpoints may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
 		case !listed || a.partlyRead[f.NodeGroup.Cluster]:
 			f.SafeToDelete = nil
 			f.Advice = "run the audit again when all of the cluster's endpoints can be read, because one of them may have the IP address that " + failure.Text(f.Connection.Host) + " points to"

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -330,6 +331,32 @@ func TestAuditNeedsASecondListToCallAHostNameUnused(t *testing.T) {
 			if len(findings) != 1 || slices.Contains(findings[0].SafeToDelete, endpoint.OriginTiDBCloud) != listed {
 				t.Errorf("findings = %+v, want one with safe to delete = %t", findings, listed)
 			}
+		})
+	}
+}
+
+// An endpoint was re-created at another IP address and then rejected, and its old registration remains. The old
+// host name works through another endpoint of the cluster, which has the old address but was registered with a
+// wrong one. Whether or not the audit includes that cluster, the old host name must not be safe to delete.
+func TestAuditSparesAHostNameOfAClusterOutsideItsScope(t *testing.T) {
+	t.Parallel()
+	for _, inScope := range []bool{true, false} {
+		bubble(t, fmt.Sprint("in scope ", inScope), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+			old, renamed := w.leaveRegistration()
+			w.createInAzure(renamed, w.ServiceID)
+			w.register(renamed, "10.0.0.99")
+			w.createInAzure(w.Spec, w.ServiceID)
+			check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+			time.Sleep(time.Hour)
+			scope := w.auditScope()
+			if !inScope {
+				other, _ := w.another(simulator.Cluster{})
+				scope.ClusterIDs = []string{other.NodeGroup.Cluster}
+			}
+			audit, err := w.Client.Audit(t.Context(), scope, nil)
+			check(t, err)
+			w.wantHostNameKept(audit, old)
 		})
 	}
 }
