@@ -38,7 +38,9 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 	// the registration of a dead connection, if TiDB Cloud reports a problem with it.
 	leftover := e.ConnectionStatus == privatelink.ConnectionStatusPending && e.Connection.Status != StatusPending ||
 		dead(e.ConnectionStatus) && (e.suspect() || e.Connection.Status == StatusFailed)
-	unverified := action != ActionCreateEndpoint && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
+	repairs := action == ActionCreateEndpoint
+	addressless := repairs && e.NetworkInterfaceID == "" // the creation failed before Azure assigned an address
+	unverified := !addressless && spec.PrivateIPAddress != "" && e.PrivateIPAddress == "" &&
 		(leftover || e.Connection.PrivateIPAddress != spec.PrivateIPAddress && (!s.unregistered() || e.alive()))
 	hidden := s.ServiceGone && e.alive() // the API key may have lost access to a cluster that still exists
 	if v.described() && !unverified && !reregistered && !hidden && s.elsewhere.ID == "" {
@@ -59,6 +61,12 @@ func (s situation) requireOwnership(g goal, spec Spec, action Action) error {
 		return nil // there is no service to compare with, and nobody can use the connection
 	default:
 		found = "the private endpoint is " + string(e.ConnectionStatus) + " and connects to " + e.ServiceID + ", which cannot be confirmed as the endpoint service of " + group
+	}
+	if repairs {
+		return &Error{
+			Op: opConnect, Origin: OriginAzure, Resource: e.ID.String(), Found: found + "; the private endpoint was not repaired", Err: ErrMismatch,
+			Remedy: "check the cluster, the endpoint name and the IP address, and make sure that the credential has permission to read network interfaces",
+		}
 	}
 	remedy := Advice("check the cluster, the subnet and the endpoint name; if nobody needs the private endpoint, delete it in Azure[ with {privatelink.Client.BeginDeletePrivateEndpoint}]")
 	if found += "; the private endpoint was not deleted"; !e.Connection.Status.Acceptable() {

@@ -257,6 +257,10 @@ func (r *run) sendCreate(ctx context.Context, now EndpointSnapshot, parameters p
 		return r.client.azure.BeginCreatePrivateEndpoint(ctx, now.ID, parameters, nil)
 	}
 	parameters.Tags = r.tagsForExisting()
+	if now.NetworkInterfaceID != "" {
+		// These already match. The repair reads the endpoint again, and must not apply them to a successor.
+		parameters.PrivateIPAddress, parameters.CustomNetworkInterfaceName = "", ""
+	}
 	return r.client.azure.BeginRepairPrivateEndpoint(ctx, now.ID, parameters, nil)
 }
 
