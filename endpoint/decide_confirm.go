@@ -90,7 +90,8 @@ func (c *Client) confirmAfter() time.Duration {
 	return defaultConfirmAfter
 }
 
-// hurried reports whether the deadline of a call may leave no time for a confirmation.
+// hurried reports whether the deadline of a call may leave no time for a confirmation. Ask before the
+// call sends a request, so that a slow response does not weaken its checks.
 func (c *Client) hurried(ctx context.Context) bool {
 	deadline, ok := ctx.Deadline()
 	return ok && time.Until(deadline) < 2*c.confirmAfter()

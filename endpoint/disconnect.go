@@ -42,7 +42,7 @@ func (c *Client) Disconnect(ctx context.Context, spec Spec, _ *DisconnectOptions
 	if err != nil {
 		return err
 	}
-	run.continues = true
+	run.continues, run.hurried = true, c.hurried(ctx)
 	if err = run.finish(ctx); err != nil && ctx.Err() != nil && run.Started {
 		c.seen.removals.keep(run)
 	}

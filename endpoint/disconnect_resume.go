@@ -1,7 +1,6 @@
 package endpoint
 
 import (
-	"context"
 	"sync"
 	"time"
 )
@@ -51,7 +50,7 @@ func (u *unfinishedRemovals) take(spec Spec) (unfinishedRemoval, bool) {
 
 // continueRemoval gives a run that has just read both clouds the progress of an earlier run, unless
 // the endpoint or its registration has been re-created since.
-func (r *run) continueRemoval(ctx context.Context) {
+func (r *run) continueRemoval() {
 	earlier, ok := r.client.seen.removals.take(r.spec)
 	e := r.endpoint.Snapshot()
 	if !ok || e.NetworkInterfaceID != "" && e.NetworkInterfaceID != earlier.last.NetworkInterfaceID || e.Connection.ID != "" && e.Connection.ID != earlier.last.Connection.ID {
@@ -60,7 +59,7 @@ func (r *run) continueRemoval(ctx context.Context) {
 	m := earlier.memory
 	r.Shown, r.history = m.Shown, earlier.history
 	// Earlier reads cannot show what happened between the calls, so a call that has the time confirms again.
-	if r.client.hurried(ctx) {
+	if r.hurried {
 		m.adjustClock(earlier.stopped, earlier.due, time.Now())
 		r.Doubt, r.Refused, r.changes, r.ReadOnly = m.Doubt, m.Refused, m.changes, m.ReadOnly
 		// Somebody may have connected the endpoint again since the earlier deletion.

@@ -8,6 +8,7 @@ import (
 
 // toward refreshes the endpoint and runs until the goal is reached.
 func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
+	hurried := e.service.client.hurried(ctx)
 	if err := e.identifyService(ctx); err != nil {
 		return nil, err
 	}
@@ -15,7 +16,7 @@ func (e *Endpoint) toward(ctx context.Context, goal goal) (*run, error) {
 	run, err := e.run(ctx, Spec{EndpointID: e.id, SubnetID: known.subnet}, known.restrict(goal))
 	if goal.registrationOnly {
 		run.recorded = known.registration
-		run.Unproven = !run.client.hurried(ctx) || known.registered || last.Connection.Status.registered() || last.alive()
+		run.Unproven = !hurried || known.registered || last.Connection.Status.registered() || last.alive()
 		first := e.Snapshot()
 		if time.Since(start) > run.client.confirmAfter() {
 			first = last // the endpoint may have been replaced during that read

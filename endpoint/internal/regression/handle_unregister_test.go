@@ -508,3 +508,30 @@ func TestUnregisterOfADiscoveredEndpointAfterAFailedAcceptWithStaleReads(t *test
 		}
 	})
 }
+
+// A Disconnected endpoint is replaced in the portal and accepted in the console, while both clouds' reads lag by
+// 100 seconds. Unregister has a deadline of four and a half minutes, which is more than twice ConfirmAfter. Even
+// if its first read is slow, it must confirm the empty list, and must not succeed while the registration remains.
+func TestUnregisterStillConfirmsAfterASlowFirstRead(t *testing.T) {
+	t.Parallel()
+	for _, delay := range []time.Duration{time.Second, 40 * time.Second} {
+		bubble(t, fmt.Sprint("the read takes ", delay), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			w.connect(w.Spec)
+			w.unregister()
+			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, TiDBCloud: 100 * time.Second, Steady: true}))
+			time.Sleep(time.Hour)
+			w.deleteInAzure(w.Spec.EndpointID)
+			registration := w.connectByHand(w.Spec)
+			ep := w.handle(w.Client)
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodGet, Path: w.Spec.EndpointID.String(), Kind: simulator.FaultKindDelayReply, Delay: delay}))
+			ctx, cancel := context.WithTimeout(t.Context(), 270*time.Second)
+			defer cancel()
+			err := ep.Unregister(ctx, nil)
+			wantNilOr(t, err, endpoint.ErrMismatch, endpoint.ErrInterrupted)
+			if time.Sleep(time.Hour); err == nil && w.stateOf(registration) != "" {
+				t.Error("Unregister succeeds, and the registration is", w.stateOf(registration))
+			}
+		})
+	}
+}
