@@ -18,6 +18,9 @@ type goal struct {
 	// preflight: before the run creates or replaces a private endpoint it checks whether a cloud
 	// would reject it.
 	preflight bool
+	// postponed reports whether other work must come before a creation, so that a failing preflight must
+	// not end the run. It may be nil.
+	postponed func(situation) bool
 	// service: the run reads only a service, and no endpoint.
 	service bool
 	// plans: the run only reads, and returns after its first read.
@@ -86,6 +89,11 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 		return !now.Begun.unregister && now.Unproven
 	}
 	return false
+}
+
+// needsPreflight reports whether the run is about to create an endpoint that a cloud might reject.
+func (g goal) needsPreflight(spec Spec, now situation) bool {
+	return g.preflight && now.needsNew(spec) && (g.postponed == nil || !g.postponed(now))
 }
 
 // harmless reports whether the run is about to reject a spec that refers to a missing resource,

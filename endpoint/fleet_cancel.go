@@ -75,6 +75,22 @@ func (m *member) resumesRemoval(now situation) bool {
 	return now.verdict(t.Spec).described() || !v.targets && otherGroup
 }
 
+// settleCancellation forgets a canceled removal once a read shows that it need not continue, even if the
+// preflight then fails. Otherwise its spec would match somebody else's endpoint at any later time.
+func (m *member) settleCancellation(now situation) {
+	if m.azureRead.IsZero() || m.blind() || m.ServiceGone || !now.service.identified() || m.awaitsRemoval(now) {
+		return
+	}
+	if m.TakenBack = nil; m.Owned.Group == "" {
+		m.Owned.Other = nil // the spec of a removal that was canceled before that one
+	}
+}
+
+// awaitsRemoval reports whether the member must finish or rule out a canceled removal before it creates anything.
+func (m *member) awaitsRemoval(now situation) bool {
+	return m.TakenBack != nil && (m.TakenBack.Begun || m.resumesRemoval(now))
+}
+
 // halfRemoved reports whether the clouds show what an interrupted removal leaves behind: only the
 // registration of a deleted endpoint, or only the endpoint of a deleted registration.
 func (s situation) halfRemoved() bool {

@@ -92,9 +92,7 @@ func (m *member) updateClaim() {
 		m.Halfway = m.Halfway || m.Touched && m.Action == ActionUnregister && now.endpoint.onlyRegistered()
 		return
 	}
-	if t := m.TakenBack; t != nil && !t.Begun && m.Started && !m.blind() && now.notFound == nil && now.service.identified() && !m.resumesRemoval(now) {
-		m.TakenBack = nil
-	}
+	m.settleCancellation(now)
 	m.narrowClaim(now.endpoint)
 	m.created = m.created && !m.Begun.accept // a read has shown the new endpoint, and any registration is now its own
 	if m.created && !now.endpoint.Connection.Status.registered() {
@@ -111,7 +109,7 @@ func (m *member) updateClaim() {
 		} else if m.Owned.Group == group && (!m.created || !v.exists) {
 			next.Registration = m.Owned.Registration
 		}
-		if earlier := m.Owned; !v.exists {
+		if earlier := m.Owned; !v.adoptable() {
 			next.Unproven, next.Target = m.createdAt, now.service.ResourceID
 			if earlier.Group == group && sameShape(earlier.Spec, m.spec) {
 				next.Other = earlier.Other

@@ -109,7 +109,7 @@ func (r *run) look(ctx context.Context) error {
 	}
 	problems := []error{serviceErr, err}
 	var state error
-	if err == nil && r.goal.preflight && r.situation().needsNew(r.spec) {
+	if err == nil && r.goal.needsPreflight(r.spec, r.situation()) {
 		problems = append(problems, r.preflight(ctx, serviceErr == nil)...)
 		if serviceErr == nil {
 			state = r.service.Snapshot().usable(opConnect, ActionCreateEndpoint)

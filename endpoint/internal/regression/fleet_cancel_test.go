@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -254,4 +255,92 @@ func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A member that has no endpoint is removed and set again with a fixed IP address, once or twice, before
+// the next step. Reads then show a neighbor's endpoint, which only the first spec describes. The
+// cancellation is final by then, so a later Remove must not use the first spec.
+func TestRemoveForgetsTheSpecOfARemovalThatWasCanceledTwice(t *testing.T) {
+	t.Parallel()
+	for _, twice := range []bool{false, true} {
+		bubble(t, fmt.Sprint("twice ", twice), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fixed := w.Spec
+			fixed.PrivateIPAddress = "10.0.0.50"
+			fleet := fleetOf(t, w.Spec)
+			fleet.Remove(w.Spec.EndpointID)
+			check(t, fleet.Set(fixed))
+			if twice {
+				fleet.Remove(w.Spec.EndpointID)
+				check(t, fleet.Set(fixed))
+			}
+			check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden, Code: "RequestDisallowedByPolicy", Times: -1}))
+			finishSaved(t, w.process(), fleet)
+			w.Simulator.ClearFaults()
+			time.Sleep(24 * time.Hour)
+			theirs := w.connect(w.Spec)
+			w.checkHourly(fleet)
+			if m := fleet.Members()[0]; m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
+				t.Fatalf("the member does not reject the neighbor's endpoint: %v", m.Err)
+			}
+			fleet.Remove(w.Spec.EndpointID)
+			finishSaved(t, w.process(), fleet)
+			if !w.works(theirs) {
+				t.Error("Remove has deleted a neighbor's working endpoint that the member's spec does not describe")
+			}
+		})
+	}
+}
+
+// A member that has no endpoint is removed and set again with an IP address outside its subnet. For
+// hours, its checks show that there is nothing to remove. A day later, a neighbor uses the name. The
+// next drift check must not revive the removal.
+func TestDriftCheckDoesNotReviveARemovalAfterFailedPreflights(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		mistyped := w.Spec
+		mistyped.PrivateIPAddress = "10.99.0.50"
+		fleet := fleetOf(t, w.Spec)
+		fleet.Remove(w.Spec.EndpointID)
+		check(t, fleet.Set(mistyped))
+		w.checkHourly(fleet)
+		if m := fleet.Members()[0]; m.Removing || !errors.Is(m.Err, endpoint.ErrInvalidArgument) {
+			t.Fatalf("the member is being removed, or does not reject the address: %v", m.Err)
+		}
+		time.Sleep(24 * time.Hour)
+		theirs := w.connect(w.Spec)
+		w.checkHourly(fleet)
+		if !w.works(theirs) {
+			t.Error("a drift check has deleted a neighbor's working endpoint")
+		}
+	})
+}
+
+// A removal fails with an unknown outcome, and an operator finishes it. The member is then set again with a
+// spec that the preflight rejects. A day later, a neighbor has a Rejected endpoint with the name, and must keep it.
+func TestFailedPreflightsDoNotKeepABegunRemovalPending(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.process(), fleet)
+		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusInternalServerError, Times: -1}))
+		fleet.Remove(w.Spec.EndpointID)
+		finishSaved(t, w.process(), fleet)
+		w.Simulator.ClearFaults()
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		check(t, fleet.Set(w.Spec))
+		mistyped := w.Spec
+		mistyped.PrivateIPAddress = "10.99.0.50"
+		check(t, fleet.Set(mistyped))
+		w.checkHourly(fleet)
+		time.Sleep(24 * time.Hour)
+		w.createInAzure(w.Spec, w.ServiceID)
+		check(t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no"))
+		w.checkHourly(fleet)
+		if _, err := w.Azure.GetPrivateEndpoint(t.Context(), w.Spec.EndpointID, nil); err != nil {
+			t.Error("a drift check has deleted a neighbor's endpoint:", err)
+		}
+	})
 }

@@ -150,3 +150,44 @@ func TestLostRecreationIsNotTiedToThePredecessorsInterface(t *testing.T) {
 		w.wantRemovedAfterSet(fleet, changed)
 	})
 }
+
+// The first creation of a member gets a server error, and the read that follows shows a neighbor's
+// endpoint for another cluster. The member gets another subnet, and checks confirm for hours that its
+// creation had no effect. The neighbor then changes to the member's cluster. Remove must spare it.
+func TestRemoveSparesANeighborThatWasReadRightAfterAFailedCreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Record: true})
+		elsewhere, _ := w.another(simulator.Cluster{})
+		moved := w.Spec
+		moved.SubnetID = w.secondSubnet()
+		time.Sleep(time.Hour)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 20 * time.Second, Steady: true}))
+		_, err := w.process().Reconcile(t.Context(), elsewhere, nil) // starts the neighbor's creation
+		check(t, err)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method != http.MethodPut {
+				return w.Simulator.Do(r)
+			}
+			time.Sleep(30 * time.Second)
+			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"no response in time"}}`)
+		})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, client, fleet)
+		w.connect(elsewhere)
+		check(t, fleet.Set(moved))
+		w.checkHourly(fleet)
+		check(t, w.process().Disconnect(t.Context(), elsewhere, nil))
+		time.Sleep(10 * time.Minute)
+		theirs := w.connect(w.Spec)
+		w.checkHourly(fleet)
+		if m := fleet.Members()[0]; !errors.Is(m.Err, endpoint.ErrMismatch) {
+			t.Fatalf("the member does not reject the neighbor's endpoint: %v", m.Err)
+		}
+		fleet.Remove(w.Spec.EndpointID)
+		finishSaved(t, w.process(), fleet)
+		if !w.works(theirs) {
+			t.Error("Remove has deleted a neighbor's working endpoint, although the member never had one")
+		}
+	})
+}
