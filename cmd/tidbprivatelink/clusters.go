@@ -108,7 +108,11 @@ func (s *session) clusterID(ctx context.Context, text string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return clusterNamed(all, text)
+	id, err := clusterNamed(all, text)
+	if err == nil {
+		s.namedElsewhere = append(s.namedElsewhere, id)
+	}
+	return id, err
 }
 
 func clusterNamed(all []tidbcloud.Cluster, text string) (string, error) {

@@ -104,6 +104,9 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		if err := s.checkSearched(id, candidates[0], found.azureErr); err != nil {
 			return d, err
 		}
+		if err := n.checkClusterNamesake(s, d.spec.NodeGroup.Cluster, found, candidates[0]); err != nil {
+			return d, err
+		}
 		if d.spec, err = n.spec(s.defaults, w, candidates[0]); err != nil {
 			return d, err
 		}
@@ -137,6 +140,19 @@ func (s *session) checkClusterGone(ctx context.Context, group endpoint.NodeGroup
 			group.Cluster, cmp.Or(group.ID, "(default)"), strings.Join(candidates, " or ")),
 		Remedy: "check the node group ID; if the node group was deleted, pass the endpoint's resource ID, or add --resource-group or --subnet",
 	}
+}
+
+// checkClusterNamesake returns an error if the user may mean a deleted cluster of the default project. Its
+// name then selects another project's cluster, and its endpoints remain in Azure as Disconnected.
+func (n names) checkClusterNamesake(s *session, cluster string, found namesakes, candidate string) error {
+	i := slices.IndexFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool {
+		return disconnected(e) && n.selects(e.ID.String()) && !strings.EqualFold(e.ID.String(), candidate)
+	})
+	if i < 0 || !slices.Contains(s.namedElsewhere, cluster) {
+		return nil
+	}
+	return misused("the cluster name refers to cluster %s outside your default project, which has %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
+		cluster, candidate, found.endpoints[i].ID)
 }
 
 // checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.

@@ -183,12 +183,7 @@ func TestDisconnectByNameAfterTheClusterWasDeleted(t *testing.T) {
 			t.Errorf("a working endpoint of another cluster: %+v, %s", view, messages)
 		}
 
-		req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+deleted.cluster, nil)
-		f.check(err)
-		key := f.sim.Account().APIKey
-		resp, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}).RoundTrip(req)
-		f.check(err)
-		f.check(resp.Body.Close())
+		f.deleteCluster(deleted.cluster)
 		f.sim.Advance(time.Hour)
 
 		if _, messages, err := disconnect(names{}, "orders"); !errors.Is(err, endpoint.ErrNotFound) || !strings.Contains(messages, id) || !strings.Contains(messages, "--cluster") {
@@ -200,7 +195,7 @@ func TestDisconnectByNameAfterTheClusterWasDeleted(t *testing.T) {
 		if _, messages, err := disconnect(deleted, connectedName); err == nil {
 			t.Errorf("a working endpoint was not refused: %s", messages)
 		}
-		_, err = f.s.azure.GetPrivateEndpoint(t.Context(), privatelink.PrivateEndpointID{SubscriptionID: f.s.defaults.subscription, ResourceGroupName: worldGroup, Name: connectedName}, nil)
+		_, err := f.s.azure.GetPrivateEndpoint(t.Context(), privatelink.PrivateEndpointID{SubscriptionID: f.s.defaults.subscription, ResourceGroupName: worldGroup, Name: connectedName}, nil)
 		f.check(err)
 
 		subscription := f.s.defaults.subscription
@@ -291,12 +286,7 @@ func TestDisconnectInTheWrongResourceGroupAfterTheClusterWasDeleted(t *testing.T
 		f.sim.AddResourceGroup("apps", "eastus2")
 		cluster := f.sim.AddCluster(simulator.Cluster{}).ClusterID
 		f.connect(names{cluster: cluster, resourceGroup: "apps"}, "orders")
-		req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+cluster, nil)
-		f.check(err)
-		key := f.sim.Account().APIKey
-		resp, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}).RoundTrip(req)
-		f.check(err)
-		f.check(resp.Body.Close())
+		f.deleteCluster(cluster)
 		time.Sleep(time.Hour)
 		warnings, err := f.disconnect(names{cluster: cluster}, "orders")
 		if f.refusal(err); err == nil && len(warnings) == 0 && len(f.inAzure("orders")) > 0 {
@@ -692,6 +682,50 @@ func TestDisconnectSearchesTheProfileGroupIfTheSubscriptionCannotBeListed(t *tes
 		}
 		if !slices.Contains(f.inAzure("orders"), theirs) {
 			t.Errorf("the endpoint in the subnet's group was deleted, and %q remains", f.inAzure("orders"))
+		}
+	})
+}
+
+func (f *fixture) deleteCluster(id string) {
+	f.t.Helper()
+	req, err := http.NewRequestWithContext(f.t.Context(), http.MethodDelete, "https://dedicated.tidbapi.com/v1beta1/clusters/"+id, nil)
+	f.check(err)
+	key := f.sim.Account().APIKey
+	resp, err := (&digest.Transport{Username: key.Public, Password: string(key.Private), Transport: f.sim}).RoundTrip(req)
+	f.check(err)
+	if f.check(resp.Body.Close()); resp.StatusCode != http.StatusOK {
+		f.t.Fatalf("deleting the cluster returned %s", resp.Status)
+	}
+}
+
+// The profile saves the default project's cluster by name, and another project has a cluster with the
+// same name. Each has an endpoint named orders. The user deletes their cluster and then disconnects its
+// endpoint. The command may fail, but it must keep the working endpoint of the other project.
+func TestDisconnectAfterAClusterWasDeletedKeepsTheEndpointOfItsNamesake(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		cluster := f.s.clusterName(t.Context(), f.s.defaults.cluster)
+		other := f.sim.AddCluster(simulator.Cluster{DisplayName: cluster, ProjectID: f.sim.AddProject("billing")}).ClusterID
+		f.sim.AddResourceGroup("billing", "eastus2")
+		subnet := f.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: "billing", AddressPrefix: "10.9.0.0/16"})
+		spec, err := names{cluster: other, resourceGroup: "billing"}.newSpec(f.s.defaults, wish{subnet: subnet}, "orders")
+		f.check(err)
+		_, err = f.s.client.Connect(t.Context(), spec, nil)
+		f.check(err)
+		f.connect(names{}, "orders")
+
+		f.deleteCluster(f.s.defaults.cluster)
+		time.Sleep(2 * time.Hour)
+
+		user := f.another()
+		user.s.defaults = defaults{cluster: cluster, subscription: f.s.defaults.subscription}
+		var n names
+		var warnings []string
+		if err = user.s.identify(t.Context(), &n); err == nil {
+			warnings, err = user.disconnect(n, "orders")
+		}
+		f.refusal(err)
+		if left := f.inAzure("orders"); !slices.Contains(left, spec.EndpointID.String()) {
+			t.Errorf("the command deleted the other project's endpoint and left %q; error: %v, warnings: %q", left, err, warnings)
 		}
 	})
 }

@@ -23,12 +23,14 @@ type session struct {
 	defaults         defaults
 	named            []tidbcloud.Cluster // of all projects, once they have been listed
 	inDefaultProject []tidbcloud.Cluster
-	projects         []string
-	warn             func(text string)
-	warnedOfGroup    bool                         // --watch resolves a name in every poll
-	inferredSubnet   bool                         // findOrNew used the subnet of the existing endpoint
-	lostFlags        []string                     // restore what a failed connectInFleet may have deleted with the endpoint
-	described        map[string]tidbcloud.Cluster // those that have been read by ID
+	// namedElsewhere contains the IDs of the clusters that a name has selected outside the default project.
+	namedElsewhere []string
+	projects       []string
+	warn           func(text string)
+	warnedOfGroup  bool                         // --watch resolves a name in every poll
+	inferredSubnet bool                         // findOrNew used the subnet of the existing endpoint
+	lostFlags      []string                     // restore what a failed connectInFleet may have deleted with the endpoint
+	described      map[string]tidbcloud.Cluster // those that have been read by ID
 	// addresses maps a revision of a private endpoint to its IP address, which is costly to read.
 	addresses *sync.Map
 	// inspect is how Inspect looks from the machine: its zero value is this one.
