@@ -178,6 +178,8 @@ func (r *reconciler) disconnect(ctx context.Context, object *PrivateEndpoint) ti
 		return reportError(object, err, result.After)
 	case result.Action != endpoint.ActionNone:
 		return reportProgress(object, result, false)
+	case specErr != nil && result.Message == "": // a status update may have failed after a creation
+		result.Message = fmt.Sprintf("only the recorded endpoints named %s were deleted, because the spec is invalid: %v", endpointName(object), specErr)
 	}
 	if result.Message != "" {
 		r.reportLeftovers(ctx, object, result.Message)

@@ -87,6 +87,9 @@ func TestFinalizerDeletesTheRecordedEndpointOfAnInvalidSpec(t *testing.T) {
 		if o.run(object) || o.exists(id) {
 			t.Errorf("the object or its endpoint remains: %+v", object.Status.Conditions)
 		}
+		if log := o.log.String(); !strings.Contains(log, "only the recorded endpoints") {
+			t.Errorf("the log does not warn that the spec's endpoint was not checked: %s", log)
+		}
 	})
 }
 
