@@ -63,7 +63,9 @@ func (r *run) refused(ctx context.Context, action Action, err error) error {
 func (r *run) weigh(ctx context.Context, action Action, err error) error {
 	// A single 401 does not prove that the credential is bad: a token may just have expired.
 	unauthenticated := errors.Is(err, ErrAuthentication) && r.Refused.Looks < maxUnauthenticated
-	if ctx.Err() != nil || !passing(action, err) && !unauthenticated {
+	// A DISCOVERED entry disappears with its private endpoint, and TiDB Cloud may report a missing entry with 403.
+	vanished := errors.Is(err, ErrPermission) && action == ActionUnregister && r.Begun.remove && r.endpoint.Snapshot().Connection.Status == StatusDiscovered
+	if ctx.Err() != nil || !passing(action, err) && !unauthenticated && !vanished {
 		return err
 	}
 	r.Refused.add(string(action), time.Now())

@@ -442,3 +442,25 @@ func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
 		})
 	}
 }
+
+// An endpoint was never accepted, so its DISCOVERED entry disappears when Disconnect deletes it in Azure.
+// TiDB Cloud's list lags by 40 seconds, and the request to delete that entry gets a 403. Nothing remains, so
+// Disconnect must succeed.
+func TestDisconnectOfADiscoveredEndpointSucceedsWhileTheListLags(t *testing.T) {
+	t.Parallel()
+	for name, status := range map[string]int{"404 for a missing entry": http.StatusNotFound, "403 for a missing entry": http.StatusForbidden} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 40 * time.Second, Steady: true}})
+			check(t, w.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: status}))
+			w.createInAzure(w.Spec, w.ServiceID)
+			time.Sleep(time.Hour)
+			err := w.process().Disconnect(t.Context(), w.Spec, nil)
+			if left := w.remains(); left != "" {
+				t.Fatal("this remains:", left)
+			}
+			if err != nil {
+				t.Errorf("nothing remains, but Disconnect fails with %s: %v", endpoint.CodeOf(err), err)
+			}
+		})
+	}
+}
