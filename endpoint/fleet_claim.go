@@ -168,11 +168,11 @@ func (m *member) narrowClaim(e EndpointSnapshot) {
 		m.expireCreation(e)
 	}
 	switch c := &m.Owned; {
-	case c.Group == "" || c.Expired || c.Spec.CustomNetworkInterfaceName != "" || !m.specChanged():
+	case c.Group == "" || c.Expired || !m.specChanged():
 	case !e.mayBe(c.Spec, c.Target):
-		c.Spec.CustomNetworkInterfaceName = lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID))
+		c.Spec.CustomNetworkInterfaceName = cmp.Or(c.Spec.CustomNetworkInterfaceName, lastSegment(cmp.Or(m.Paired.Interface, m.last.NetworkInterfaceID)))
 	case !c.Unproven.IsZero():
-		c.Spec.CustomNetworkInterfaceName, c.Unproven = lastSegment(e.NetworkInterfaceID), time.Time{}
+		c.Spec.CustomNetworkInterfaceName, c.Unproven = cmp.Or(c.Spec.CustomNetworkInterfaceName, lastSegment(e.NetworkInterfaceID)), time.Time{}
 	}
 }
 

@@ -170,13 +170,17 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	}
 	state, err = run.reconcile(ctx, state, stateless)
 	if owned != nil && owned.Interface == "" && !owned.Cleanup && run.endpoint != nil && run.situation().verdict(target).described() {
-		read := run.record()
+		read := run.record(target)
 		owned.Interface, owned.Registration = read.Interface, cmp.Or(owned.Registration, read.Registration)
 		state.Removing = owned.target(spec).fingerprint()
 		state.Spec = state.Removing
 	}
+	if owned != nil {
+		state.Owned = run.claimSuccessor(state.Owned, spec)
+		owned = &state.Owned[0]
+	}
 	if owned == nil && state.Begun == nil && run.endpoint != nil && (run.Deleted != tried{} || run.situation().verdict(target).described()) {
-		begun := run.record()
+		begun := run.record(target)
 		begun.Cleanup = begun.Interface == "" // Azure has shown no endpoint, so any later one is somebody else's
 		state.Begun = &begun
 	}

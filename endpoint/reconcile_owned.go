@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,18 +25,18 @@ type ownedEndpoint struct {
 // maxOwned bounds the size of a state.
 const maxOwned = 8
 
-// record returns the record of the run's endpoint. It takes the interface and the registration from
+// record returns the record of a spec's endpoint at the run's node group. It takes the interface and the registration from
 // the last read, unless that read shows somebody else's endpoint.
-func (r *run) record() ownedEndpoint {
+func (r *run) record(spec Spec) ownedEndpoint {
 	now := r.situation()
 	record := ownedEndpoint{
 		Spec: Spec{
-			NodeGroup: now.service.NodeGroup, EndpointID: r.spec.EndpointID, SubnetID: r.spec.SubnetID,
-			PrivateIPAddress: r.spec.PrivateIPAddress, CustomNetworkInterfaceName: r.spec.CustomNetworkInterfaceName,
+			NodeGroup: now.service.NodeGroup, EndpointID: spec.EndpointID, SubnetID: spec.SubnetID,
+			PrivateIPAddress: spec.PrivateIPAddress, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName,
 		},
-		Default: r.spec.NodeGroup.ID == "",
+		Default: spec.NodeGroup.ID == "",
 	}
-	if len(now.verdict(r.spec).differences()) == 0 {
+	if len(now.verdict(spec).differences()) == 0 {
 		record.Interface = lastSegment(now.endpoint.NetworkInterfaceID)
 		if now.endpoint.Connection.Status.registered() {
 			record.Registration = now.endpoint.Connection.ID
@@ -54,7 +55,7 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 	if !r.created && !v.adoptable() {
 		return owned
 	}
-	list := []ownedEndpoint{r.record()}
+	list := []ownedEndpoint{r.record(r.spec)}
 	for _, other := range owned {
 		mine := &list[0]
 		same := other.Spec.key() == mine.Spec.key() && other.Spec.NodeGroup == mine.Spec.NodeGroup
@@ -79,6 +80,22 @@ func (r *run) claim(owned []ownedEndpoint) []ownedEndpoint {
 		}
 	}
 	return list
+}
+
+// claimSuccessor adds the endpoint of the current spec to a list if the removal of the list's first endpoint
+// has read it under the same name. Otherwise an edit of the spec would make the removal forget it.
+func (r *run) claimSuccessor(owned []ownedEndpoint, current Spec) []ownedEndpoint {
+	if r.endpoint == nil || owned[0].Spec.key() != current.key() || !owned[0].atGroupOf(current) {
+		return owned
+	}
+	now := r.situation()
+	recorded := slices.ContainsFunc(owned, func(o ownedEndpoint) bool {
+		return !o.Cleanup && o.Spec.key() == current.key() && o.atGroupOf(current) && now.verdict(o.target(current)).described()
+	})
+	if recorded || !now.verdict(current).described() || !now.endpoint.shows(current) || now.endpoint.NetworkInterfaceID == "" {
+		return owned
+	}
+	return slices.Insert(owned, 1, r.record(current))
 }
 
 // resolveCreations updates the records of creations with an unknown outcome. They have no network

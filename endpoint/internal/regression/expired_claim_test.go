@@ -359,3 +359,33 @@ func TestFinalizerDoesNotRecordTheEndpointOfAnotherCluster(t *testing.T) {
 		}
 	})
 }
+
+// The response to a creation is lost, and the member's subnet is then edited. Reads show the member's
+// endpoint for minutes, until one read misses it. Remove must still delete the endpoint, whether or not
+// its network interface has a custom name.
+func TestOneMissedReadKeepsTheClaimOfAnEndpointWithACustomInterface(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"", "orders-nic"} {
+		bubble(t, fmt.Sprintf("interface %q", name), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.CustomNetworkInterfaceName = name
+			fleet, client := fleetOf(t, spec), w.clientWithLostCreations()
+			for len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
+				time.Sleep(time.Until(stepOnce(t, client, fleet)))
+			}
+			spec.SubnetID = w.secondSubnet()
+			check(t, fleet.Set(spec))
+			finishSaved(t, w.Client, fleet)
+			time.Sleep(time.Hour)
+			w.missOnce(spec)
+			fleet.LookNow()
+			finishSaved(t, w.Client, fleet)
+			fleet.Remove(spec.EndpointID)
+			if finishSaved(t, w.Client, fleet); w.remains() != "" {
+				member, _ := fleet.Member(spec.EndpointID)
+				t.Errorf("Remove leaves %s: %v", w.remains(), member.Err)
+			}
+		})
+	}
+}

@@ -108,3 +108,36 @@ func TestFinalizerDeletesTheRegistrationOnceTheSpecHasACluster(t *testing.T) {
 		}
 	})
 }
+
+// The result of a re-creation in another subnet is lost. A stored result of the finalizer then shows the
+// new endpoint, which the spec describes. If the spec becomes invalid, the finalizer must still delete
+// or report that endpoint.
+func TestFinalizerRecordsTheSpecsEndpointWhileItChecksAnOlderRecord(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		edited := w.Spec
+		edited.SubnetID = w.secondSubnet()
+		state := w.recreatedWithALostResult(edited)
+		result, err := w.process().ReconcileDisconnect(t.Context(), edited, &endpoint.ReconcileOptions{State: state})
+		if check(t, err); !endpoint.Judge(edited, result.Service, result.Endpoint).Described {
+			t.Fatal("the result does not show the new endpoint")
+		}
+		time.Sleep(result.After)
+		result, err = w.finalized(endpoint.Spec{}, result.State)
+		check(t, err)
+		w.wantNothingSilentlyLeft(result, err)
+	})
+}
+
+// recreatedWithALostResult connects the testbed's endpoint and deletes it in both clouds. Reconcile then
+// creates it with the edited spec, but that result is lost. It returns the last stored state.
+func (w testbed) recreatedWithALostResult(edited endpoint.Spec) string {
+	w.t.Helper()
+	state := w.reconciled(w.Spec, "")
+	check(w.t, w.process().Disconnect(w.t.Context(), w.Spec, nil))
+	time.Sleep(time.Hour)
+	state = w.loseCreation(edited, state)
+	time.Sleep(time.Minute)
+	return state
+}
