@@ -1,7 +1,10 @@
 package endpoint
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +14,10 @@ import (
 
 // clusterAddress is an IP address at which a cluster may be reached.
 type clusterAddress struct{ cluster, ip string }
+
+// anyCluster stands for the cluster of an endpoint whose service the audit does not know. That service may
+// be new, or the audit may have misread it.
+const anyCluster = "*"
 
 // addressUsers contains the IDs of the private endpoints that work or may work soon, by address.
 type addressUsers map[clusterAddress]string
@@ -23,11 +30,16 @@ func (u addressUsers) add(cluster, ip, id string) {
 	}
 }
 
+// of returns an endpoint through which an IP address may reach a cluster, or "".
+func (u addressUsers) of(cluster, ip string) string {
+	return cmp.Or(u[clusterAddress{cluster, ip}], u[clusterAddress{anyCluster, ip}])
+}
+
 // hasStrayHost reports whether a finding would let the caller delete a host name that points to an IP
 // address that the registration's own private endpoint does not have.
 func (a *auditing) hasStrayHost(i int) bool {
-	f := a.findings[i]
-	return f.Connection.Host != "" && slices.Contains(f.SafeToDelete, OriginTiDBCloud) && a.found[i].endpoint.PrivateIPAddress != f.Connection.PrivateIPAddress
+	f, own := a.findings[i], a.found[i].endpoint.PrivateIPAddress
+	return f.Connection.Host != "" && slices.Contains(f.SafeToDelete, OriginTiDBCloud) && (own == "" || own != f.Connection.PrivateIPAddress)
 }
 
 // spareWorkingHosts withdraws the verdict on each registration whose host name may still reach the
@@ -46,7 +58,7 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 	listed := a.readUsers(ctx, users)
 	for _, i := range stray {
 		f := &a.findings[i]
-		switch user := users[clusterAddress{f.NodeGroup.Cluster, f.Connection.PrivateIPAddress}]; {
+		switch user := users.of(f.NodeGroup.Cluster, f.Connection.PrivateIPAddress); {
 		case user != "":
 			f.SafeToDelete = nil
 			f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
@@ -54,7 +66,7 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 		case !a.inScope(f.Connection):
 			f.SafeToDelete = nil
 			f.Advice = "audit cluster " + failure.Text(f.NodeGroup.Cluster) + ", because one of its endpoints may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
-		case !listed || a.partlyRead[f.NodeGroup.Cluster]:
+		case !listed || a.partlyRead[f.NodeGroup.Cluster] || a.partlyRead[anyCluster] || f.Connection.PrivateIPAddress == "":
 			f.SafeToDelete = nil
 			f.Advice = "run the audit again when all of the cluster's endpoints can be read, because one of them may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
 		}
@@ -92,34 +104,41 @@ func (a *auditing) knownUsers() addressUsers {
 	return users
 }
 
-// readUsers lists the subscriptions again and adds each live endpoint of an audited cluster to users,
+// readUsers lists the subscriptions again and adds each endpoint that may reach an audited cluster to users,
 // whether or not it is registered. It reports whether every list succeeded.
 func (a *auditing) readUsers(ctx context.Context, users addressUsers) bool {
-	var unknown []privatelink.PrivateEndpointID
-	clusters := map[privatelink.PrivateEndpointID][]string{}
+	endpoints, relisted := maps.Clone(a.endpoints), map[string]bool{} // one list may omit an endpoint
 	for _, subscription := range a.scope.SubscriptionIDs {
 		listed, err := a.list(ctx, subscription)
 		if err != nil {
 			return false
 		}
 		for _, endpoint := range listed {
-			if first := a.endpoints[strings.ToLower(endpoint.ID.String())]; first.ETag != "" && first.ETag == endpoint.ETag {
-				endpoint = first
-			}
-			clusters[endpoint.ID] = a.reachedClusters(endpoint)
-			if len(clusters[endpoint.ID]) > 0 && endpoint.PrivateIPAddress == "" {
-				unknown = append(unknown, endpoint.ID)
-			}
-			for _, cluster := range clusters[endpoint.ID] {
-				users.add(cluster, endpoint.PrivateIPAddress, endpoint.ID.String())
+			key := strings.ToLower(endpoint.ID.String())
+			if relisted[key] = true; endpoint.ETag == "" || endpoint.ETag != endpoints[key].ETag {
+				endpoints[key] = endpoint
 			}
 		}
 	}
+	var unknown []privatelink.PrivateEndpointID
+	clusters := map[privatelink.PrivateEndpointID][]string{}
+	for _, key := range slices.Sorted(maps.Keys(endpoints)) {
+		endpoint := endpoints[key]
+		clusters[endpoint.ID] = a.reachedClusters(endpoint)
+		if len(clusters[endpoint.ID]) > 0 && endpoint.PrivateIPAddress == "" {
+			unknown = append(unknown, endpoint.ID)
+		}
+		for _, cluster := range clusters[endpoint.ID] {
+			users.add(cluster, endpoint.PrivateIPAddress, endpoint.ID.String())
+		}
+	}
 	for _, read := range a.readEndpoints(ctx, unknown) {
+		deleted := errors.Is(read.err, ErrNotFound) && !relisted[strings.ToLower(read.id.String())]
+		// A failed creation can leave an endpoint without an address for good.
+		addressless := deleted || read.endpoint.ProvisioningState == privatelink.ProvisioningStateFailed
 		for _, cluster := range clusters[read.id] {
 			users.add(cluster, read.endpoint.PrivateIPAddress, read.id.String())
-			// A failed creation can leave an endpoint without an address for good.
-			if read.endpoint.PrivateIPAddress == "" && read.endpoint.ProvisioningState != privatelink.ProvisioningStateFailed {
+			if read.endpoint.PrivateIPAddress == "" && !addressless {
 				a.partlyRead[cluster] = true
 			}
 		}
@@ -127,13 +146,22 @@ func (a *auditing) readUsers(ctx context.Context, users addressUsers) bool {
 	return true
 }
 
-// reachedClusters returns the audited clusters that an endpoint's live connections may connect to.
+// reachedClusters returns the audited clusters that an endpoint's live connections may connect to. It
+// includes anyCluster for an alias or an unknown private link service.
 func (a *auditing) reachedClusters(endpoint privatelink.PrivateEndpoint) (clusters []string) {
 	for _, connection := range endpoint.Connections {
+		if dead(connection.Status) {
+			continue
+		}
+		before := len(clusters)
 		for group, service := range a.groups {
-			if !dead(connection.Status) && targets(connection.ServiceID, connection.Status, service, true) {
+			if strings.EqualFold(connection.ServiceID, service.ResourceID) {
 				clusters = append(clusters, group.Cluster)
 			}
+		}
+		_, err := privatelink.ParseAlias(connection.ServiceID)
+		if len(clusters) == before && (err == nil || subscriptionOf(connection.ServiceID) != "") {
+			clusters = append(clusters, anyCluster)
 		}
 	}
 	return clusters
