@@ -152,6 +152,8 @@ func (a *app) carryOutDeletion(ctx context.Context, s *session, found deletion, 
 	id, deleted := spec.EndpointID.String(), s.progress.deleted
 	if !s.progress.unregistered || !found.inAzure { // the registration or the endpoint may be elsewhere
 		found.leftovers = s.searchAgain(ctx, found, nameAlone(text))
+	} else {
+		found.warnings = append(found.warnings, s.oldRegistrations(ctx, spec).warnings...)
 	}
 	return disconnectDocument(disconnectView{id, deleted || !found.inDoubt, deleted}, id, s.progress.sawDeletion), nil
 }

@@ -71,6 +71,7 @@ type fleetOptions struct {
 	names
 	wish                       wish
 	file                       string
+	ignoredFiles               []string // the earlier values of a repeated --file
 	dryRun, yes                bool
 	prune, delete, allClusters bool
 	updateTags                 bool
@@ -149,7 +150,7 @@ func (o *fleetOptions) register(flags *pflag.FlagSet) {
 	o.changed = flags.Changed
 	o.flags(flags)
 	o.wish.subnetFlag(flags)
-	flags.StringVarP(&o.file, "file", "f", "", "Path to the YAML or JSON fleet `file`, or - for stdin")
+	flags.VarP((*fileValue)(o), "file", "f", "Path to the YAML or JSON fleet `file`, or - for stdin")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Show planned changes without applying them (exit code 3 if there are any)")
 	flags.IntVar(&o.concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud (default 16)")
 	flags.BoolVar(&o.updateTags, "update-tags", false, "Apply the file's tags to existing endpoints, and keep their other tags")
@@ -158,6 +159,19 @@ func (o *fleetOptions) register(flags *pflag.FlagSet) {
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")
 	flags.IntVar(&o.maxDeletions, "max-deletions", 0, "Fail if more than this `number` of endpoints would be deleted (default with --prune: half of the fleet)")
 	flags.BoolVar(&o.allClusters, "all-clusters", false, "Also delete the fleet's endpoints in clusters that the file does not use")
+}
+
+// fileValue is the value of --file. The last value applies, as with every other flag.
+type fileValue fleetOptions
+
+func (v *fileValue) String() string { return v.file }
+func (v *fileValue) Type() string   { return "string" }
+func (v *fileValue) Set(path string) error {
+	if v.file != "" && v.file != path {
+		v.ignoredFiles = append(v.ignoredFiles, v.file)
+	}
+	v.file = path
+	return nil
 }
 
 func (o fleetOptions) deletes() bool { return o.prune || o.delete }

@@ -635,3 +635,12 @@ func TestPruningDoesNotAdviseDeletingTheRegistrationThatItRestores(t *testing.T)
 		}
 	})
 }
+
+// Users of kubectl expect --file to be repeatable.
+func TestFleetWarnsThatOnlyTheLastFileApplies(t *testing.T) {
+	testFleet(t, func(f fleetTest) {
+		r := f.run(exitDone, "name: orders\nendpoints: [{endpoint: orders}]", "fleet -f other.yaml -f -")
+		f.wantText(r.log, "other.yaml: ignored, because only the last --file applies")
+		f.wantEndpoints("orders")
+	})
+}

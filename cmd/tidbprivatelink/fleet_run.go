@@ -58,6 +58,9 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		}
 		r.members = r.owner.Members(ctx, specs)
 	}
+	if len(o.ignoredFiles) > 0 {
+		r.warn(o.ignoredFiles, "ignored, because only the last --file applies", "run the command once for each fleet, and list all of a fleet's endpoints in one file")
+	}
 	r.warnOfIgnoredGroup(specs)
 	r.warnOfDistantSubnets(specs)
 	r.warnOfOtherFleets()
