@@ -38,9 +38,9 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	switch reply.StatusCode {
 	case http.StatusOK, http.StatusCreated, http.StatusAccepted:
 		if temporary(reply, body) {
-			return "try again; if the operation keeps failing, check the resource group's activity log, then delete and re-create the endpoint"
+			return "try again; if the operation keeps failing, check the resource group's activity log. If a creation or an update failed, delete and re-create the endpoint"
 		}
-		return "fix the reported problem, then delete and re-create the endpoint; the resource group's activity log may have more details"
+		return "fix the reported problem; the resource group's activity log may have more details. If a creation or an update failed, delete and re-create the endpoint"
 	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		return "the client does not follow redirects; use the direct URL of Azure Resource Manager[ in {privatelink.ClientOptions.Cloud}]"
 	case http.StatusUnauthorized:
