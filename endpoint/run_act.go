@@ -175,8 +175,11 @@ func (r *run) accept(ctx context.Context) error {
 func (r *run) beginCreate(ctx context.Context) error {
 	snapshot, service := r.endpoint.Snapshot(), r.service.Snapshot()
 	if snapshot.ProvisioningState == "" {
-		if err := r.refreshAzure(ctx); err != nil || r.endpoint.Snapshot().ProvisioningState != "" {
+		if err := r.refreshAzure(ctx); err != nil {
 			return err
+		}
+		if r.endpoint.Snapshot().ProvisioningState != "" {
+			return r.recheckRegistration(ctx)
 		}
 		if time.Since(r.azureRead) > r.client.confirmAfter() {
 			return nil // the read was throttled for so long that it proves nothing
@@ -277,7 +280,16 @@ func (r *run) createRefused(ctx context.Context, err error) error {
 	case "", privatelink.ProvisioningStateFailed, privatelink.ProvisioningStateCanceled:
 		return refused
 	}
-	return nil
+	return r.recheckRegistration(ctx)
+}
+
+// recheckRegistration reads a registration again after somebody else's creation has appeared in Azure,
+// because they may have replaced the registration too.
+func (r *run) recheckRegistration(ctx context.Context) error {
+	if !r.endpoint.Snapshot().Connection.Status.registered() {
+		return nil
+	}
+	return r.recheckConnection(ctx, true)
 }
 
 // createFailed does what createRefused does for an operation that failed.

@@ -220,3 +220,47 @@ func TestLongWaitForAzureDoesNotReviveADeletedRegistration(t *testing.T) {
 		}
 	})
 }
+
+// Connect is about to replace an endpoint that was deleted only in Azure, and TiDB Cloud throttles its check
+// of the API key's role. Meanwhile an operator disconnects the endpoint and connects it again. Connect must
+// return the new registration, because the host name of the old one no longer exists.
+func TestThrottledRoleCheckDoesNotReviveADeletedRegistration(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		old := w.connect(spec).Connection
+		w.deleteInAzure(spec.EndpointID)
+		time.Sleep(time.Hour)
+
+		var until time.Time
+		throttled := make(chan struct{})
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodPost && r.URL.Query().Has("validateOnly") {
+				if until.IsZero() {
+					until = time.Now().Add(8 * time.Minute)
+					close(throttled)
+				}
+				if time.Now().Before(until) {
+					return tooMany(r, "60")
+				}
+			}
+			return w.Simulator.Do(r)
+		})
+		var ep *endpoint.Endpoint
+		done := make(chan error, 1)
+		go func() {
+			var err error
+			ep, err = client.Connect(t.Context(), spec, nil)
+			done <- err
+		}()
+		<-throttled
+		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		current := w.connect(w.Spec).Connection
+		check(t, <-done)
+		if got := ep.Snapshot().Connection; got.ID != current.ID {
+			t.Errorf("Connect returned registration %s with host %s, want %s with host %s; %s was deleted", got.ID, got.Host, current.ID, current.Host, old.ID)
+		}
+	})
+}
