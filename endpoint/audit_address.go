@@ -46,16 +46,23 @@ func (a *auditing) hasStrayHost(i int) bool {
 // cluster, because Azure has given its IP address to another private endpoint.
 func (a *auditing) spareWorkingHosts(ctx context.Context) {
 	var stray []int
+	addresses, clusters := map[string]bool{}, map[string]bool{}
 	for i := range a.findings {
-		if a.hasStrayHost(i) {
-			stray = append(stray, i)
+		if f := a.findings[i]; a.hasStrayHost(i) {
+			stray, addresses[f.Connection.PrivateIPAddress] = append(stray, i), true
+			clusters[f.NodeGroup.Cluster] = clusters[f.NodeGroup.Cluster] || a.inScope(f.Connection)
 		}
 	}
 	if len(stray) == 0 {
 		return
 	}
-	users := a.knownUsers()
-	listed := a.readUsers(ctx, users)
+	users := a.readUsers(ctx, addresses)
+	for _, cluster := range slices.Sorted(maps.Keys(clusters)) {
+		if clusters[cluster] {
+			a.relistCluster(ctx, cluster)
+		}
+	}
+	a.addKnownUsers(users)
 	for _, i := range stray {
 		f := &a.findings[i]
 		switch user := users.of(f.NodeGroup.Cluster, f.Connection.PrivateIPAddress); {
@@ -66,17 +73,29 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 		case !a.inScope(f.Connection):
 			f.SafeToDelete = nil
 			f.Advice = "audit cluster " + failure.Text(f.NodeGroup.Cluster) + ", because one of its endpoints may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
-		case !listed || a.partlyRead[f.NodeGroup.Cluster] || a.partlyRead[anyCluster] || f.Connection.PrivateIPAddress == "":
+		case a.partlyRead[f.NodeGroup.Cluster] || a.partlyRead[anyCluster] || f.Connection.PrivateIPAddress == "":
 			f.SafeToDelete = nil
 			f.Advice = "run the audit again when all of the cluster's endpoints can be read, because one of them may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
 		}
 	}
 }
 
-// knownUsers returns the users that the audit has already read. A registration counts unless both reads
+// relistCluster lists the registrations of all of a cluster's node groups again. They show the endpoints
+// that the credential cannot see in Azure.
+func (a *auditing) relistCluster(ctx context.Context, cluster string) {
+	_, groups, err := a.client.nodeGroups(ctx, cluster)
+	for _, group := range groups {
+		err = cmp.Or(err, a.recentList(ctx, NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}).err)
+	}
+	if err != nil {
+		a.partlyRead[cluster] = true
+	}
+}
+
+// addKnownUsers adds the users that the audit has already read. A registration counts unless both reads
 // have shown its private endpoint as missing or dead.
-func (a *auditing) knownUsers() addressUsers {
-	users, broken := addressUsers{}, map[string]bool{}
+func (a *auditing) addKnownUsers(users addressUsers) {
+	broken := map[string]bool{}
 	for i, found := range a.found {
 		if e := found.endpoint; e.alive() {
 			users.add(found.service.NodeGroup.Cluster, e.PrivateIPAddress, found.id)
@@ -101,49 +120,77 @@ func (a *auditing) knownUsers() addressUsers {
 			}
 		}
 	}
-	return users
 }
 
-// readUsers lists the subscriptions again and adds each endpoint that may reach an audited cluster to users,
-// whether or not it is registered. It reports whether every list succeeded.
-func (a *auditing) readUsers(ctx context.Context, users addressUsers) bool {
-	endpoints, relisted := maps.Clone(a.endpoints), map[string]bool{} // one list may omit an endpoint
+// relistAzure lists the subscriptions again. It returns the endpoints of both lists by ID in lower case,
+// because one list may omit an endpoint, and the keys of the second list.
+func (a *auditing) relistAzure(ctx context.Context) (endpoints map[string]privatelink.PrivateEndpoint, relisted map[string]bool) {
+	endpoints, relisted = maps.Clone(a.endpoints), map[string]bool{}
 	for _, subscription := range a.scope.SubscriptionIDs {
 		listed, err := a.list(ctx, subscription)
 		if err != nil {
-			return false
+			a.partlyRead[anyCluster] = true
+			return nil, nil
 		}
 		for _, endpoint := range listed {
 			key := strings.ToLower(endpoint.ID.String())
 			if relisted[key] = true; endpoint.ETag == "" || endpoint.ETag != endpoints[key].ETag {
-				endpoints[key] = endpoint
+				endpoints[key] = endpoint // an unchanged endpoint keeps the address that was read
 			}
 		}
 	}
+	return endpoints, relisted
+}
+
+// readUsers returns the endpoints that Azure shows with one of the IP addresses and that may reach an
+// audited cluster, whether or not they are registered.
+func (a *auditing) readUsers(ctx context.Context, addresses map[string]bool) addressUsers {
+	endpoints, relisted := a.relistAzure(ctx)
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(endpoints)), func(key string) bool { return len(a.reachedClusters(endpoints[key])) == 0 })
 	var unknown []privatelink.PrivateEndpointID
-	clusters := map[privatelink.PrivateEndpointID][]string{}
-	for _, key := range slices.Sorted(maps.Keys(endpoints)) {
-		endpoint := endpoints[key]
-		clusters[endpoint.ID] = a.reachedClusters(endpoint)
-		if len(clusters[endpoint.ID]) > 0 && endpoint.PrivateIPAddress == "" {
-			unknown = append(unknown, endpoint.ID)
-		}
-		for _, cluster := range clusters[endpoint.ID] {
-			users.add(cluster, endpoint.PrivateIPAddress, endpoint.ID.String())
+	for _, key := range keys {
+		if endpoints[key].PrivateIPAddress == "" {
+			unknown = append(unknown, endpoints[key].ID)
 		}
 	}
 	for _, read := range a.readEndpoints(ctx, unknown) {
-		deleted := errors.Is(read.err, ErrNotFound) && !relisted[strings.ToLower(read.id.String())]
-		// A failed creation can leave an endpoint without an address for good.
-		addressless := deleted || read.endpoint.ProvisioningState == privatelink.ProvisioningStateFailed
-		for _, cluster := range clusters[read.id] {
-			users.add(cluster, read.endpoint.PrivateIPAddress, read.id.String())
-			if read.endpoint.PrivateIPAddress == "" && !addressless {
+		key := strings.ToLower(read.id.String())
+		switch {
+		case read.endpoint.PrivateIPAddress != "":
+			endpoints[key] = read.endpoint
+		case errors.Is(read.err, ErrNotFound) && !relisted[key]:
+		case read.endpoint.ProvisioningState == privatelink.ProvisioningStateFailed: // it may never get an address
+		default:
+			for _, cluster := range a.reachedClusters(endpoints[key]) {
 				a.partlyRead[cluster] = true
 			}
 		}
 	}
-	return true
+	users := addressUsers{}
+	for _, key := range keys {
+		if endpoint := endpoints[key]; addresses[endpoint.PrivateIPAddress] {
+			for _, cluster := range a.reachedClusters(endpoint) {
+				if cluster == anyCluster {
+					cluster = a.clusterOutsideScope(ctx, endpoint)
+				}
+				users.add(cluster, endpoint.PrivateIPAddress, endpoint.ID.String())
+			}
+		}
+	}
+	return users
+}
+
+// clusterOutsideScope returns the cluster that lists an endpoint and has its service, or else anyCluster.
+func (a *auditing) clusterOutsideScope(ctx context.Context, endpoint privatelink.PrivateEndpoint) string {
+	for _, c := range a.connections[strings.ToLower(endpoint.ID.String())] {
+		if len(endpoint.Connections) != 1 || a.inScope(c) {
+			continue
+		}
+		if service, err := a.service(ctx, &a.rereads, c.NodeGroup); err == nil && targets(endpoint.Connections[0].ServiceID, "", service.Snapshot(), false) {
+			return c.NodeGroup.Cluster
+		}
+	}
+	return anyCluster
 }
 
 // reachedClusters returns the audited clusters that an endpoint's live connections may connect to. It

@@ -242,9 +242,9 @@ func TestAuditOfManyEndpoints(t *testing.T) {
 		if audit.Endpoints != 48 {
 			t.Errorf("%d endpoints lead to TiDB Cloud, want 48", audit.Endpoints)
 		}
-		// A cluster, a service, a list of it, one of all, the projects, their Digest challenge and three for the
-		// second look; of Azure a list, and at most two for each of 36 registrations and 48 findings.
-		if requests["tidbcloud"] > 10 || requests["azure"] > 2+2*(36+48) {
+		// A cluster, a service, a list of it, one of all, the projects, their Digest challenge and four for the
+		// second look; of Azure two lists, and at most two for each of 36 registrations and 48 findings.
+		if requests["tidbcloud"] > 11 || requests["azure"] > 2+2*(36+48) {
 			t.Errorf("requests: %v", requests)
 		}
 		e.deleteWhatIsSafe(t, audit)

@@ -3,6 +3,7 @@ package regression
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -137,4 +138,53 @@ func TestAuditSparesAHostNameAfterOneEmptySecondListOfAzure(t *testing.T) {
 		time.Sleep(time.Hour)
 		w.wantHostNameKept(audit, old)
 	})
+}
+
+// During a long audit, another team connects an endpoint that gets the IP address of a leftover registration, so
+// the old host name works again. The audit's credential may not read that team's resource group. TiDB Cloud shows
+// the new endpoint as Active with that address, so the leftover must not be safe to delete, whichever node group
+// of the cluster has the new endpoint.
+func TestAuditSparesAHostNameThatAnUnreadableEndpointRevivesDuringTheAudit(t *testing.T) {
+	t.Parallel()
+	for _, otherGroup := range []bool{false, true} {
+		for _, throttled := range []bool{false, true} {
+			bubble(t, fmt.Sprint("other node group ", otherGroup, ", throttled ", throttled), func(t *testing.T) {
+				w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+				old, theirs := w.leaveRegistration()
+				w.Simulator.AddResourceGroup("theirs", "eastus2")
+				if theirs.EndpointID.ResourceGroupName = "theirs"; otherGroup {
+					theirs.NodeGroup.ID = w.addNodeGroup()
+					time.Sleep(time.Hour)
+				}
+				options, until := &endpoint.AuditOptions{Interval: 7 * time.Minute}, time.Time{}
+				if throttled {
+					options, until = nil, time.Now().Add(6*time.Minute)
+				}
+				narrow := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+					switch lists := strings.HasSuffix(r.URL.Path, "/privateEndpoints"); {
+					case lists && time.Now().Before(until):
+						return tooMany(r, "55")
+					case lists:
+						return answer(r, http.StatusOK, `{"value":[]}`)
+					case readsEndpoint(r, theirs):
+						return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"No role allows this here."}}`)
+					}
+					return w.Simulator.Do(r)
+				})
+				connected, owner := make(chan error, 1), w.process()
+				go func() {
+					time.Sleep(10 * time.Second)
+					_, err := owner.Connect(t.Context(), theirs, nil)
+					connected <- err
+				}()
+				audit, err := narrow.Audit(t.Context(), w.auditScope(), options)
+				wantNilOr(t, err, endpoint.ErrPermission)
+				worked := w.reaches(old)
+				if check(t, <-connected); !worked {
+					t.Fatal("the old host name does not work when the audit ends")
+				}
+				w.wantHostNameKept(audit, old)
+			})
+		}
+	}
 }
