@@ -151,7 +151,7 @@ func (n names) checkClusterNamesake(s *session, cluster string, found namesakes,
 	if i < 0 || !slices.Contains(s.namedElsewhere, cluster) {
 		return nil
 	}
-	return misused("the cluster name refers to cluster %s outside your default project, which has %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
+	return misused("the cluster name refers to cluster %s outside your default project and selects %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
 		cluster, candidate, found.endpoints[i].ID)
 }
 
@@ -207,6 +207,14 @@ func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scop
 		}
 	}
 	matches, _ := scope.partition(found.matching(spec))
+	if err := scope.checkClusterNamesake(s, spec.NodeGroup.Cluster, found, selected.String()); err != nil {
+		return err
+	}
+	for _, e := range found.endpoints {
+		if len(matches) == 0 && disconnected(e) && scope.selects(e.ID.String()) {
+			s.warn(fmt.Sprintf("this command does not delete the disconnected endpoint %s; if you meant that endpoint, pass its resource ID and its cluster's ID, even if the cluster was deleted", e.ID))
+		}
+	}
 	switch {
 	case ctx.Err() != nil:
 		return searchFailed(other.Name, ctx.Err())

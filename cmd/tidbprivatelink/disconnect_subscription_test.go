@@ -311,3 +311,47 @@ func TestFailedDisconnectWarnsOnlyIfASearchFoundTheEndpoint(t *testing.T) {
 		})
 	}
 }
+
+// The default subscription has the endpoint of a deleted cluster, and the profile's subnet is in another
+// subscription. The user passes only the name. The command sees the endpoint, so it must fail or warn,
+// as it does without the profile's subnet.
+func TestDisconnectReportsADisconnectedEndpointInTheDefaultSubscription(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.otherDefaultSubscription()
+		cluster := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+		f.connectInDefaultSubscription(cluster, "orders")
+		f.deleteCluster(cluster)
+		time.Sleep(time.Hour)
+		f.s.defaults.resourceGroup = ""
+		warned := false
+		f.s.warn = func(string) { warned = true }
+
+		warnings, err := f.disconnect(names{}, "orders")
+		if f.refusal(err); err == nil && len(warnings) == 0 && !warned && len(f.inAzure("orders")) > 0 {
+			t.Errorf("disconnect succeeded without a warning, but %q remains", f.inAzure("orders"))
+		}
+	})
+}
+
+// A deleted cluster has left its endpoint in the default subscription, and the cluster's name now selects
+// another project's cluster. That cluster has an endpoint with the same name in the resource group of the profile's
+// subnet, in another subscription. The command finds both endpoints, and must keep the one that works.
+func TestDisconnectWithAProfileSubnetKeepsTheEndpointOfAClustersNamesake(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		theirCluster := f.sim.AddCluster(simulator.Cluster{DisplayName: "prod", ProjectID: f.sim.AddProject("theirs")}).ClusterID
+		theirs := f.connect(names{cluster: theirCluster}, "orders")
+		f.otherDefaultSubscription()
+		ourCluster := f.sim.AddCluster(simulator.Cluster{DisplayName: "prod"}).ClusterID
+		f.connectInDefaultSubscription(ourCluster, "orders")
+		f.deleteCluster(ourCluster)
+		time.Sleep(time.Hour)
+		f.s.defaults.resourceGroup = ""
+
+		n := names{cluster: "prod"}
+		f.check(f.s.identify(t.Context(), &n))
+		_, err := f.disconnect(n, "orders")
+		if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) {
+			t.Errorf("the working endpoint %s was deleted, and %q remains", theirs, f.inAzure("orders"))
+		}
+	})
+}

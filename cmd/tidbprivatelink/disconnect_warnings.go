@@ -127,7 +127,7 @@ func (s *session) otherRegistrations(ctx context.Context, selected endpoint.Node
 // after it was deleted in Azure and connected elsewhere. An API key need not have access to those.
 func (s *session) oldRegistrations(ctx context.Context, spec endpoint.Spec) (l leftovers) {
 	failed := func(err error, place, remedy string) {
-		if errors.Is(err, endpoint.ErrTemporary) {
+		if !errors.Is(err, endpoint.ErrPermission) {
 			l.failed(err, place, remedy)
 		}
 	}

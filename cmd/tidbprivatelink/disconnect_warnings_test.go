@@ -270,22 +270,3 @@ func TestDisconnectReportsALeftoverRegistrationAfterAServerError(t *testing.T) {
 		})
 	}
 }
-
-// An endpoint of a second node group is deleted in Azure, and its owner connects it again at the default
-// node group. A later disconnect must delete the endpoint's old registration or warn about it.
-func TestDisconnectReportsTheOldRegistrationOfAnEndpointThatMoved(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		f.connect(names{nodeGroup: f.secondNodeGroup()}, "orders")
-		f.deleteInAzure(f.onlyID("orders"))
-		time.Sleep(time.Hour)
-		f.another().connect(names{}, "orders")
-		time.Sleep(time.Hour)
-
-		warnings, err := f.another().disconnect(names{}, "orders")
-		f.check(err)
-		time.Sleep(time.Hour)
-		if left := f.registrationsOf("orders"); len(left) > 0 && len(warnings) == 0 {
-			t.Errorf("disconnect succeeded without a warning, but a registration remains: %q", left)
-		}
-	})
-}

@@ -65,8 +65,8 @@ func (r *fleetRun) warnOfUnowned(ctx context.Context, errs []error) {
 		tags := m.Spec.Tags
 		if azure, err := groups.read(ctx, s, id); azure.ProvisioningState != "" {
 			tags = azure.Tags
-		} else if err == nil && errs[i] != nil {
-			continue // the creation failed
+		} else if err == nil && errs[i] != nil && !r.mayBeUnregistered(ctx, id, errs[i]) && s.progress.fleet.reached[strings.ToLower(id.String())] == "" {
+			continue // Azure rejected the creation
 		}
 		if ownertag.Value(tags, ownertag.Fleet) == "" {
 			cluster := strings.TrimSuffix(m.Spec.NodeGroup.Cluster+"/"+m.Spec.NodeGroup.ID, "/")

@@ -584,3 +584,31 @@ func TestResumeCommandOfAReplacementKeepsTheEndpointInItsFleet(t *testing.T) {
 		f.wantEndpoints("a")
 	})
 }
+
+// An endpoint without an owner is deleted just before a fleet lists its name, so Azure still shows it. The fleet
+// creates a new endpoint without ownership tags, and the creation fails before reads show it. The user removes
+// the entry and prunes. Pruning must delete the new endpoint, or one of the two runs must warn about it.
+func TestFleetWarnsOfAnUnownedEndpointWhoseCreationFailed(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("a"))
+		f.check(f.sim.SetReadLag(simulator.ReadLag{Azure: 90 * time.Second, Steady: true}))
+		time.Sleep(time.Hour)
+		_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID(forgottenName), nil)
+		f.check(err)
+		for len(f.inAzure(forgottenName)) > 0 {
+			time.Sleep(time.Second)
+		}
+		time.Sleep(80 * time.Second)
+		f.check(f.sim.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Method: http.MethodPut, Path: "privateEndpoints/" + forgottenName, Later: true}))
+		failed, cause := f.another().planFleet(shop("a", forgottenName)).apply(t.Context())
+		if cause == nil {
+			t.Fatal("the creation did not fail")
+		}
+		time.Sleep(time.Hour)
+
+		pruned, err := f.another().planFleet(shop("a")).apply(t.Context())
+		if f.check(err); len(f.inAzure(forgottenName)) > 0 && len(failed.warnings)+len(pruned.warnings) == 0 {
+			t.Errorf("pruning succeeded and neither run warned, but %q remains; the first run failed with: %v", f.inAzure(forgottenName), cause)
+		}
+	})
+}
