@@ -56,12 +56,12 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 	if len(stray) == 0 {
 		return
 	}
-	users := a.readUsers(ctx, addresses)
 	for _, cluster := range slices.Sorted(maps.Keys(clusters)) {
 		if clusters[cluster] {
 			a.relistCluster(ctx, cluster)
 		}
 	}
+	users := a.readUsers(ctx, addresses, clusters)
 	a.addKnownUsers(users)
 	for _, i := range stray {
 		f := &a.findings[i]
@@ -103,23 +103,27 @@ func (a *auditing) addKnownUsers(users addressUsers) {
 			broken[e.Connection.ID] = len(a.findings[i].SafeToDelete) > 0
 		}
 	}
-	add := func(cluster string, c Connection) {
+	for _, c := range a.allConnections() {
 		if (c.Status == StatusActive || c.Status == StatusPending) && !broken[c.ID] {
-			users.add(cluster, c.PrivateIPAddress, c.EndpointID)
+			users.add(c.NodeGroup.Cluster, c.PrivateIPAddress, c.EndpointID)
 		}
 	}
+}
+
+// allConnections returns the entries of TiDB Cloud's first and latest lists, in no particular order.
+func (a *auditing) allConnections() (all []Connection) {
 	for _, listed := range a.connections {
-		for _, c := range listed {
-			add(c.NodeGroup.Cluster, c)
-		}
+		all = append(all, listed...)
 	}
 	for group, list := range a.relisted {
 		for _, listed := range list.connections {
 			for _, c := range listed {
-				add(group.Cluster, c)
+				c.NodeGroup = group
+				all = append(all, c)
 			}
 		}
 	}
+	return all
 }
 
 // relistAzure lists the subscriptions again. It returns the endpoints of both lists by ID in lower case,
@@ -130,22 +134,33 @@ func (a *auditing) relistAzure(ctx context.Context) (endpoints map[string]privat
 		listed, err := a.list(ctx, subscription)
 		if err != nil {
 			a.partlyRead[anyCluster] = true
-			return nil, nil
+			break
 		}
 		for _, endpoint := range listed {
 			key := strings.ToLower(endpoint.ID.String())
-			if relisted[key] = true; endpoint.ETag == "" || endpoint.ETag != endpoints[key].ETag {
-				endpoints[key] = endpoint // an unchanged endpoint keeps the address that was read
+			first := endpoints[key]
+			if first.ETag != "" && first.ETag == endpoint.ETag {
+				endpoint.PrivateIPAddress = cmp.Or(endpoint.PrivateIPAddress, first.PrivateIPAddress)
 			}
+			endpoint.Connections = slices.Concat(first.Connections, endpoint.Connections) // either read may be wrong
+			endpoints[key], relisted[key] = endpoint, true
 		}
 	}
 	return endpoints, relisted
 }
 
-// readUsers returns the endpoints that Azure shows with one of the IP addresses and that may reach an
-// audited cluster, whether or not they are registered.
-func (a *auditing) readUsers(ctx context.Context, addresses map[string]bool) addressUsers {
+// readUsers returns the endpoints that Azure shows with one of the IP addresses and that may reach one
+// of the clusters, whether or not they are registered.
+func (a *auditing) readUsers(ctx context.Context, addresses, clusters map[string]bool) addressUsers {
 	endpoints, relisted := a.relistAzure(ctx)
+	for _, c := range a.allConnections() {
+		// A DISCOVERED entry has no address, and Azure's lists omit what the credential cannot read.
+		id, err := privatelink.ParsePrivateEndpointID(c.EndpointID)
+		key := strings.ToLower(c.EndpointID)
+		if _, listed := endpoints[key]; err == nil && !listed && c.Status == StatusDiscovered && clusters[c.NodeGroup.Cluster] {
+			endpoints[key] = privatelink.PrivateEndpoint{ID: id}
+		}
+	}
 	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(endpoints)), func(key string) bool { return len(a.reachedClusters(endpoints[key])) == 0 })
 	var unknown []privatelink.PrivateEndpointID
 	for _, key := range keys {
@@ -157,6 +172,7 @@ func (a *auditing) readUsers(ctx context.Context, addresses map[string]bool) add
 		key := strings.ToLower(read.id.String())
 		switch {
 		case read.endpoint.PrivateIPAddress != "":
+			read.endpoint.Connections = slices.Concat(endpoints[key].Connections, read.endpoint.Connections)
 			endpoints[key] = read.endpoint
 		case errors.Is(read.err, ErrNotFound) && !relisted[key]:
 		case read.endpoint.ProvisioningState == privatelink.ProvisioningStateFailed: // it may never get an address
@@ -183,10 +199,14 @@ func (a *auditing) readUsers(ctx context.Context, addresses map[string]bool) add
 // clusterOutsideScope returns the cluster that lists an endpoint and has its service, or else anyCluster.
 func (a *auditing) clusterOutsideScope(ctx context.Context, endpoint privatelink.PrivateEndpoint) string {
 	for _, c := range a.connections[strings.ToLower(endpoint.ID.String())] {
-		if len(endpoint.Connections) != 1 || a.inScope(c) {
+		if len(endpoint.Connections) == 0 || a.inScope(c) {
 			continue
 		}
-		if service, err := a.service(ctx, &a.rereads, c.NodeGroup); err == nil && targets(endpoint.Connections[0].ServiceID, "", service.Snapshot(), false) {
+		service, err := a.service(ctx, &a.rereads, c.NodeGroup)
+		elsewhere := func(other privatelink.Connection) bool {
+			return !targets(other.ServiceID, "", service.Snapshot(), false)
+		}
+		if err == nil && !slices.ContainsFunc(endpoint.Connections, elsewhere) {
 			return c.NodeGroup.Cluster
 		}
 	}
@@ -194,8 +214,11 @@ func (a *auditing) clusterOutsideScope(ctx context.Context, endpoint privatelink
 }
 
 // reachedClusters returns the audited clusters that an endpoint's live connections may connect to. It
-// includes anyCluster for an alias or an unknown private link service.
+// includes anyCluster for an alias, an unknown private link service or an incomplete response.
 func (a *auditing) reachedClusters(endpoint privatelink.PrivateEndpoint) (clusters []string) {
+	if len(endpoint.Connections) == 0 {
+		return []string{anyCluster}
+	}
 	for _, connection := range endpoint.Connections {
 		if dead(connection.Status) {
 			continue
@@ -207,7 +230,7 @@ func (a *auditing) reachedClusters(endpoint privatelink.PrivateEndpoint) (cluste
 			}
 		}
 		_, err := privatelink.ParseAlias(connection.ServiceID)
-		if len(clusters) == before && (err == nil || subscriptionOf(connection.ServiceID) != "") {
+		if len(clusters) == before && (err == nil || connection.ServiceID == "" || subscriptionOf(connection.ServiceID) != "") {
 			clusters = append(clusters, anyCluster)
 		}
 	}

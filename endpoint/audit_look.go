@@ -146,7 +146,9 @@ func (a *auditing) readEndpoints(ctx context.Context, ids []privatelink.PrivateE
 			defer func() { <-slots }()
 			r := &reads[i]
 			r.id, r.err = id, guard("audit endpoint", id.String(), func() (err error) {
-				r.endpoint, err = a.client.azure.GetPrivateEndpoint(ctx, id, nil)
+				if r.endpoint, err = a.client.azure.GetPrivateEndpoint(ctx, id, nil); err == nil && !showsOwner(r.endpoint) {
+					r.endpoint, err = a.client.azure.GetPrivateEndpoint(ctx, id, nil)
+				}
 				return err
 			})
 		})

@@ -218,7 +218,7 @@ func (r *run) beginCreate(ctx context.Context) error {
 	r.operation = &operation{poller.Poll, poller.Done, func(ctx context.Context) error {
 		azure, err := poller.Result(ctx)
 		switch {
-		case err == nil && r.endpoint.shownBy(azure):
+		case err == nil && r.endpoint.shownBy(azure) && showsOwner(azure):
 			r.endpoint.setAzure(azure)
 			return nil
 		case operationFailed(err):

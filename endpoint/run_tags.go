@@ -82,7 +82,7 @@ func (r *run) beginUpdateTags(ctx context.Context) error {
 	}
 	r.operation = &operation{poller.Poll, poller.Done, func(ctx context.Context) error {
 		azure, err := poller.Result(ctx)
-		if err == nil && r.endpoint.shownBy(azure) {
+		if err == nil && r.endpoint.shownBy(azure) && showsOwner(azure) {
 			r.endpoint.setAzure(azure)
 			return nil
 		}

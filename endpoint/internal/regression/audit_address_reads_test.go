@@ -188,3 +188,109 @@ func TestAuditSparesAHostNameThatAnUnreadableEndpointRevivesDuringTheAudit(t *te
 		}
 	}
 }
+
+// The IP address of a leftover registration has passed to an endpoint that TiDB Cloud has discovered and that is
+// about to be accepted. The credential may not read that endpoint, so Azure's list omits it. Audit cannot rule out
+// that it has the address, so it must not mark the leftover as safe to delete.
+func TestAuditSparesAHostNameWhoseUnacceptedEndpointIsUnreadable(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.Simulator.AddResourceGroup("theirs", "eastus2")
+		renamed.EndpointID.ResourceGroupName = "theirs"
+		w.createInAzure(renamed, w.ServiceID)
+		time.Sleep(time.Hour)
+		narrow := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			switch {
+			case strings.HasSuffix(r.URL.Path, "/privateEndpoints"):
+				return answer(r, http.StatusOK, `{"value":[]}`)
+			case readsEndpoint(r, renamed):
+				return answer(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"No role allows this here."}}`)
+			}
+			return w.Simulator.Do(r)
+		})
+		audit, err := narrow.Audit(t.Context(), w.auditScope(), nil)
+		wantNilOr(t, err, endpoint.ErrPermission)
+		w.connect(renamed)
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// The host name of a leftover registration works through another endpoint, which is registered with a wrong IP
+// address. One response of Azure omits that endpoint's connection. One wrong read must not make the leftover safe
+// to delete.
+func TestAuditSparesAWorkingHostNameAfterOneReadWithoutAConnection(t *testing.T) {
+	t.Parallel()
+	for name, property := range map[string]string{"complete": "", "incomplete": "manualPrivateLinkServiceConnections"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+			old, renamed := w.leaveRegistration()
+			w.createInAzure(renamed, w.ServiceID)
+			w.register(renamed, "10.0.0.99")
+			time.Sleep(time.Hour)
+			client, omit := w.about(renamed).clientOmittingOnce()
+			omit(property)
+			audit, err := client.Audit(t.Context(), w.auditScope(), nil)
+			check(t, err)
+			w.wantHostNameKept(audit, old)
+		})
+	}
+}
+
+// The IP address of a leftover registration has passed to an endpoint that connects by alias and is about to be
+// accepted. One response of Azure omits that endpoint's connection, although both lists show it. One wrong read
+// must not make the leftover safe to delete.
+func TestAuditSparesTheHostNameOfAnUnacceptedAliasAfterOneReadWithoutAConnection(t *testing.T) {
+	t.Parallel()
+	for name, property := range map[string]string{"complete": "", "incomplete": "manualPrivateLinkServiceConnections"} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+			old, renamed := w.leaveRegistration()
+			created := w.createInAzure(renamed, w.alias(w.ServiceID.String()))
+			client, omit := w.about(renamed).clientOmittingOnce()
+			omit(property)
+			audit, err := client.Audit(t.Context(), w.auditScope(), nil)
+			check(t, err)
+			w.register(renamed, created.PrivateIPAddress)
+			time.Sleep(time.Hour)
+			w.wantHostNameKept(audit, old)
+		})
+	}
+}
+
+// The IP address of a leftover registration has passed to an endpoint that is about to be accepted. Azure's first
+// list omits that endpoint's connection, and the second shows it. One wrong read must not make the leftover safe to delete.
+func TestAuditSparesAHostNameAfterOneListWithoutAConnection(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{Backend: pipeBackend})
+		old, renamed := w.leaveRegistration()
+		w.createInAzure(renamed, w.ServiceID)
+		time.Sleep(time.Hour)
+		lists := 0
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			response, err := w.Simulator.Do(r)
+			if err != nil || !strings.HasSuffix(r.URL.Path, "/privateEndpoints") {
+				return response, err
+			}
+			if lists++; lists > 1 {
+				return response, nil
+			}
+			body, err := io.ReadAll(response.Body)
+			check(t, err)
+			return answer(r, http.StatusOK, strings.ReplaceAll(string(body), `"manualPrivateLinkServiceConnections":`, `"omitted":`))
+		})
+		audit, err := client.Audit(t.Context(), w.auditScope(), nil)
+		check(t, err)
+		w.connect(renamed)
+		w.wantHostNameKept(audit, old)
+	})
+}
+
+// about returns the same clouds with another spec.
+func (w testbed) about(spec endpoint.Spec) testbed {
+	clouds := *w.Clouds
+	clouds.Spec = spec
+	return testbed{&clouds, w.t}
+}

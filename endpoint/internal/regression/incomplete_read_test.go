@@ -136,3 +136,21 @@ func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
 		})
 	}
 }
+
+// The read that ends a creation omits the subnet. Nobody has reused the name, so Accept must accept the endpoint
+// that CreateEndpoint has just returned.
+func TestAcceptAfterACreationWhoseLastReadOmitsTheSubnet(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		client, omit := w.clientOmittingOnce()
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		omit("subnet")
+		ep, err := service.CreateEndpoint(t.Context(), w.Spec, nil)
+		check(t, err)
+		if err := ep.Accept(t.Context(), nil); err != nil {
+			t.Error("Accept rejects the caller's own endpoint:", err)
+		}
+	})
+}
