@@ -107,6 +107,11 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		if err := n.checkClusterNamesake(s, d.spec.NodeGroup.Cluster, found, candidates[0]); err != nil {
 			return d, err
 		}
+		if d.spec.NodeGroup.ID == "" && found.tidbErr == nil && w.subnet == "" {
+			if err := n.checkOtherNodeGroups(ctx, s, d.spec.NodeGroup, candidates[0]); err != nil {
+				return d, err
+			}
+		}
 		if d.spec, err = n.spec(s.defaults, w, candidates[0]); err != nil {
 			return d, err
 		}
@@ -153,6 +158,22 @@ func (n names) checkClusterNamesake(s *session, cluster string, found namesakes,
 	}
 	return misused("the cluster name refers to cluster %s outside your default project and selects %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
 		cluster, candidate, found.endpoints[i].ID)
+}
+
+// checkOtherNodeGroups returns an error if the name of the default node group's candidate is also that of
+// another endpoint at another node group, because the user has not chosen between them.
+func (n names) checkOtherNodeGroups(ctx context.Context, s *session, group endpoint.NodeGroupID, candidate string) error {
+	var failure error
+	name := lastSegment(candidate)
+	for _, c := range s.atOtherNodeGroups(ctx, group, false, func(err error, _, _ string) { failure = cmp.Or(failure, err) }) {
+		if strings.EqualFold(lastSegment(c.EndpointID), name) && !strings.EqualFold(c.EndpointID, candidate) && n.selects(c.EndpointID) && c.Status != endpoint.StatusDeleting {
+			return misused("the name %q refers to %s at the default node group and to %s at node group %s; pass --node-group, or the resource ID of the endpoint to delete", name, candidate, c.EndpointID, c.NodeGroup.ID)
+		}
+	}
+	if failure != nil {
+		return searchFailed(name, failure)
+	}
+	return nil
 }
 
 // checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.

@@ -355,3 +355,27 @@ func TestDisconnectWithAProfileSubnetKeepsTheEndpointOfAClustersNamesake(t *test
 		}
 	})
 }
+
+// Two teams have an endpoint named orders at different node groups of one cluster. The owner of the one at
+// the second node group passes only the name and the cluster. TiDB Cloud lists two endpoints with that
+// name, so the command must not delete the other team's endpoint.
+func TestDisconnectByNameKeepsANamesakeAtAnotherNodeGroup(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{nodeGroup: f.secondNodeGroup()}, "orders")
+		subnet := f.subnetInNewSubscription()
+		theirs, err := names{}.newSpec(f.s.defaults, wish{subnet: subnet}, "orders")
+		f.check(err)
+		_, err = f.s.client.Connect(t.Context(), theirs, nil)
+		f.check(err)
+		time.Sleep(time.Hour)
+
+		user := f.another()
+		user.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+		var printed []string
+		user.s.warn = func(text string) { printed = append(printed, text) }
+		warnings, err := user.disconnect(names{}, "orders")
+		if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs.EndpointID.String()) {
+			t.Errorf("the ambiguous name deleted %s, with the warnings %q", theirs.EndpointID, append(printed, warnings...))
+		}
+	})
+}

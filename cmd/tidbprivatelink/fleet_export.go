@@ -160,7 +160,12 @@ func (s *session) readSpecs(ctx context.Context, listed []endpoint.Connection, f
 	// An endpoint can have an outdated registration at another node group. The active one comes first.
 	isActive := func(c endpoint.Connection) bool { return c.Status == endpoint.StatusActive }
 	active := slices.DeleteFunc(slices.Clone(listed), func(c endpoint.Connection) bool { return !isActive(c) })
-	seen := map[string]bool{}
+	seen, groups := map[string]bool{}, map[string][]endpoint.NodeGroupID{}
+	for _, c := range active {
+		if key := strings.ToLower(c.EndpointID); matches(filter.nodeGroup, c.NodeGroup.ID) {
+			groups[key] = append(groups[key], c.NodeGroup)
+		}
+	}
 	for _, c := range slices.Concat(active, slices.DeleteFunc(listed, isActive)) {
 		id, err := privatelink.ParsePrivateEndpointID(c.EndpointID)
 		key := strings.ToLower(c.EndpointID)
@@ -180,10 +185,23 @@ func (s *session) readSpecs(ctx context.Context, listed []endpoint.Connection, f
 		case err != nil:
 			unread = errors.Join(unread, err)
 		default:
-			specs = append(specs, exportedSpec(c.NodeGroup, e))
+			specs = append(specs, exportedSpec(s.targetedGroup(ctx, e, groups[key]), e))
 		}
 	}
 	return specs, unread
+}
+
+// targetedGroup returns the node group whose service an endpoint connects to, or else the first one.
+func (s *session) targetedGroup(ctx context.Context, e privatelink.PrivateEndpoint, groups []endpoint.NodeGroupID) endpoint.NodeGroupID {
+	for _, group := range groups[1:] {
+		service, err := s.client.Service(ctx, group, nil)
+		if err == nil && slices.ContainsFunc(e.Connections, func(c privatelink.Connection) bool {
+			return strings.EqualFold(c.ServiceID, service.Snapshot().ResourceID)
+		}) {
+			return group
+		}
+	}
+	return groups[0]
 }
 
 func exportedSpec(group endpoint.NodeGroupID, e privatelink.PrivateEndpoint) endpoint.Spec {

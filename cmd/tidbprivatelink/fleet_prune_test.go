@@ -644,3 +644,24 @@ func TestFleetWarnsThatOnlyTheLastFileApplies(t *testing.T) {
 		f.wantEndpoints("orders")
 	})
 }
+
+// An endpoint is deleted in Azure and connected again at another node group, so both of its registrations
+// are ACTIVE. Export must write the working endpoint, whichever registration is listed first.
+func TestExportKeepsAnEndpointThatHasAnOldActiveRegistration(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		group := f.secondNodeGroup()
+		f.connect(names{}, "orders")
+		f.deleteInAzure(f.onlyID("orders"))
+		time.Sleep(time.Hour)
+		f.another().connect(names{nodeGroup: group}, "orders")
+		time.Sleep(time.Hour)
+
+		r := f.run("export")
+		if r.code != exitDone {
+			t.Fatalf("export failed: %s", r.log)
+		}
+		if !strings.Contains(r.out, "endpoint: orders") {
+			t.Errorf("the working endpoint is missing from the file:\n%s%s", r.out, r.log)
+		}
+	})
+}
