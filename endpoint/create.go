@@ -19,6 +19,9 @@ type CreateEndpointOptions struct {
 // endpoint, which [Endpoint.Accept] then reports as unusable. A service that is not ACTIVE gives an error, after looks for
 // [ClientOptions].ConfirmAfter.
 //
+// If the service does not belong to the default node group, set the ID in [Spec].NodeGroup before you pass
+// the same spec to [Client.Disconnect]. Otherwise, Disconnect looks for the registration in the default node group.
+//
 // CreateEndpoint does not update the tags of an existing endpoint, even if the spec sets UpdateTags.
 //
 // If the context ends first, call again to go on: nothing is undone.

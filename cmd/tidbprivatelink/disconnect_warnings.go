@@ -104,14 +104,9 @@ func (s *session) otherRegistrations(ctx context.Context, selected endpoint.Node
 	all, err := s.everywhere(ctx)
 	failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
 	all = slices.DeleteFunc(all, func(c endpoint.Connection) bool { return c.NodeGroup.Cluster == selected.Cluster })
-	return append(all, s.atOtherNodeGroups(ctx, selected, groupMissing, failed)...)
-}
-
-// atOtherNodeGroups is the part of otherRegistrations that searches the selected cluster.
-func (s *session) atOtherNodeGroups(ctx context.Context, selected endpoint.NodeGroupID, groupMissing bool, failed func(err error, place, remedy string)) (all []endpoint.Connection) {
 	cluster, err := s.tidb.GetCluster(ctx, selected.Cluster, nil)
 	if groupMissing && errors.Is(err, endpoint.ErrNotFound) { // two reads agree that the cluster is gone
-		return nil
+		return all
 	}
 	failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")
 	for _, group := range cluster.TidbNodeSetting.TidbNodeGroups {

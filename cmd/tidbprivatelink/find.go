@@ -88,6 +88,9 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	if errors.As(err, &unnamed) {
 		err = misused("the cluster has no endpoint named %q in TiDB Cloud; to create the endpoint, pass --subnet; if it already exists in Azure, pass %s", text, unnamed.missing)
 	}
+	if err == nil && w.maxReplacements > 0 {
+		err = n.checkReplaceable(ctx, s, w, text, spec.EndpointID)
+	}
 	if err != nil {
 		return spec, err
 	}

@@ -1,0 +1,150 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// checkReplaceable returns an error unless disconnect would select the endpoint that a search of TiDB Cloud
+// has found for the name in text. A replacement deletes that endpoint, so the same checks apply.
+func (n names) checkReplaceable(ctx context.Context, s *session, w wish, text string, found privatelink.PrivateEndpointID) error {
+	id, err := n.locate(s.defaults, w, text)
+	if unnamed := new(unnamedError); !errors.As(err, &unnamed) {
+		return err
+	}
+	d, err := n.searchDeletion(ctx, s, w, id)
+	if err == nil && !d.spec.EndpointID.Equal(found) {
+		err = misused("the name %q may not refer to %s, which --max-replacements could delete; pass the endpoint's resource ID", id.Name, found)
+	}
+	return err
+}
+
+// checkClusterNamesake returns an error if the user may mean a deleted cluster of the default project. Its
+// name then selects another project's cluster, and its endpoints remain in Azure as Disconnected.
+func (n names) checkClusterNamesake(s *session, cluster string, found namesakes, candidate string) error {
+	i := slices.IndexFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool {
+		return disconnected(e) && n.selects(e.ID.String()) && !strings.EqualFold(e.ID.String(), candidate)
+	})
+	if i < 0 || !slices.Contains(s.namedElsewhere, cluster) {
+		return nil
+	}
+	return misused("the cluster name refers to cluster %s outside your default project and selects %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
+		cluster, candidate, found.endpoints[i].ID)
+}
+
+// checkOtherNodeGroups returns an error if the user has not chosen a node group, and another node group
+// than the default one has an endpoint with the candidate's name. found is the search of the default one.
+func (n names) checkOtherNodeGroups(ctx context.Context, s *session, group endpoint.NodeGroupID, found namesakes, candidate string) error {
+	if group.ID != "" || found.tidbErr != nil {
+		return nil
+	}
+	name := lastSegment(candidate)
+	cluster, err := s.tidb.GetCluster(ctx, group.Cluster, nil)
+	if err != nil {
+		return searchFailed(name, err)
+	}
+	for _, g := range cluster.TidbNodeSetting.TidbNodeGroups {
+		if group.ID = g.TidbNodeGroupID; group.ID == found.service.NodeGroup.ID {
+			continue
+		}
+		there := s.namesakes(ctx, group, privatelink.PrivateEndpointID{Name: name})
+		if there.tidbErr != nil {
+			return searchFailed(name, there.tidbErr)
+		}
+		there.endpoints = found.endpoints
+		for _, other := range there.matching(endpoint.Spec{}) {
+			if n.selects(other) && !strings.EqualFold(other, candidate) {
+				return misused("the name %q refers to %s at the default node group and to %s at node group %s; pass --node-group, or the endpoint's resource ID", name, candidate, other, group.ID)
+			}
+		}
+	}
+	return nil
+}
+
+// checkSearched returns an error if the failed list of a subscription may hide that a name is ambiguous.
+// A denied list is only a warning, because a narrow role can delete an endpoint without it.
+func (s *session) checkSearched(id privatelink.PrivateEndpointID, candidate string, listErr error) error {
+	switch {
+	case listErr == nil:
+		return nil
+	case errors.Is(listErr, endpoint.ErrPermission):
+		s.warnOfUnsearched(id, candidate)
+		return nil
+	}
+	return searchFailed(id.Name, listErr)
+}
+
+// warnOfUnsearched warns that the subscription of id may have another endpoint with the name of id.
+func (s *session) warnOfUnsearched(id privatelink.PrivateEndpointID, selected string) {
+	s.warn(fmt.Sprintf("selected %s, but your credential cannot list subscription %s, which may have another endpoint named %s; to select an endpoint unambiguously, pass its resource ID", selected, id.SubscriptionID, id.Name))
+}
+
+func searchFailed(name string, err error) error {
+	return fmt.Errorf("check that only one endpoint is named %q (to skip this search, pass the endpoint's resource ID): %w", name, err)
+}
+
+// checkOverriddenDefaults returns an error if the subnet has selected the endpoint of spec, and the
+// argument text may also refer to an endpoint in the default subscription or the profile's resource group.
+func (n names) checkOverriddenDefaults(ctx context.Context, s *session, w wish, text string, spec endpoint.Spec) error {
+	d, id := s.defaults, spec.EndpointID
+	switch {
+	case d.subscription == "" && n.ignoresProfileGroup(d, text, id):
+		return s.checkUnambiguous(ctx, spec, names{subscription: id.SubscriptionID, resourceGroup: d.resourceGroup}, "your profile selects resource group "+d.resourceGroup)
+	case d.subscription != "" && nameAlone(text) && n.subscription == "" && w.subnet == "" && !strings.EqualFold(d.subscription, id.SubscriptionID):
+		return s.checkUnambiguous(ctx, spec, names{subscription: d.subscription, resourceGroup: n.resourceGroup}, "your profile's subnet is not in the default subscription "+d.subscription)
+	}
+	return nil
+}
+
+// checkUnambiguous returns an error if scope has a matching endpoint with the name in spec. why explains
+// that the user may mean that scope. It passes without a warning only if both clouds were read.
+func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scope names, why string) error {
+	selected, other := spec.EndpointID, privatelink.PrivateEndpointID{SubscriptionID: scope.subscription, Name: spec.EndpointID.Name}
+	found := s.namesakes(ctx, spec.NodeGroup, other)
+	inScope := slices.ContainsFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return scope.selects(e.ID.String()) })
+	if other.ResourceGroupName = scope.resourceGroup; scope.resourceGroup != "" && !inScope {
+		// A role that covers only resource groups can read the endpoint, but the list is denied or omits it.
+		azure, err := s.completed(ctx, other, privatelink.PrivateEndpoint{}, false)
+		if inScope = azure.ProvisioningState != ""; inScope {
+			found.endpoints = append(found.endpoints, azure)
+		}
+		if found.azureErr == nil || !errors.Is(err, endpoint.ErrPermission) {
+			found.azureErr = err
+		}
+	}
+	matches, _ := scope.partition(found.matching(spec))
+	if err := scope.checkClusterNamesake(s, spec.NodeGroup.Cluster, found, selected.String()); err != nil {
+		return err
+	}
+	if spec.SubnetID == (privatelink.SubnetID{}) {
+		if err := scope.checkOtherNodeGroups(ctx, s, spec.NodeGroup, found, selected.String()); err != nil {
+			return err
+		}
+	}
+	for _, e := range found.endpoints {
+		if len(matches) == 0 && disconnected(e) && scope.selects(e.ID.String()) {
+			s.warn(fmt.Sprintf("this command does not delete the disconnected endpoint %s; if you meant that endpoint, pass its resource ID and its cluster's ID, even if the cluster was deleted", e.ID))
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+		return searchFailed(other.Name, ctx.Err())
+	case len(matches) > 0:
+		return misused("the name %q refers to %s, but %s, which has %s; pass the resource ID of the endpoint to delete", other.Name, selected, why, strings.Join(matches, " and "))
+	case errors.Is(found.azureErr, endpoint.ErrTemporary), errors.Is(found.azureErr, endpoint.ErrNotFound): // an empty list is not a 404
+		return searchFailed(other.Name, found.azureErr)
+	case errors.Is(found.tidbErr, endpoint.ErrTemporary), found.tidbErr != nil && inScope:
+		return searchFailed(other.Name, found.tidbErr)
+	case found.azureErr != nil: // the credential need not work in a subscription that the command does not use
+		s.warnOfUnsearched(other, selected.String())
+	case found.tidbErr != nil: // the cluster may have been deleted
+		s.warn(fmt.Sprintf("selected %s, but %s, and TiDB Cloud could not be searched for another endpoint named %s (error code %s); to select an endpoint unambiguously, pass its resource ID", selected, why, other.Name, errorCode(found.tidbErr)))
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+// Another team has a working endpoint named orders at the default node group. The user's endpoint with
+// that name is at a second node group, but TiDB Cloud does not list it. The name is ambiguous, so
+// disconnect must keep the other team's endpoint.
+func TestDisconnectByNameKeepsTheNamesakeOfAnUnregisteredEndpointAtAnotherNodeGroup(t *testing.T) {
+	for _, at := range []string{"default node group", "second node group"} {
+		t.Run(at, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				theirs := f.connect(names{}, "orders")
+				f.sim.AddResourceGroup("mine", "eastus2")
+				mine := names{resourceGroup: "mine"}
+				if at == "second node group" {
+					mine.nodeGroup = f.secondNodeGroup()
+				}
+				f.connect(mine, "orders")
+				spec, err := mine.newSpec(f.s.defaults, wish{}, "orders")
+				f.check(err)
+				f.unregister(spec)
+
+				user := f.another()
+				user.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+				var printed []string
+				user.s.warn = func(text string) { printed = append(printed, text) }
+				warnings, err := user.disconnect(names{}, "orders")
+				f.refusal(err)
+				if left := f.inAzure("orders"); !slices.Contains(left, theirs) {
+					t.Errorf("the command deleted the working endpoint and left %q; error: %v, warnings: %q", left, err, append(printed, warnings...))
+				}
+			})
+		})
+	}
+}
+
+// The profile sets a resource group, but no subscription or subnet. The only endpoint named orders that
+// TiDB Cloud lists is another team's rejected endpoint in another group. connect must not replace it.
+func TestConnectByNameStaysInTheProfilesResourceGroup(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.sim.AddResourceGroup("mine", "eastus2")
+		theirs := f.connect(names{}, "orders")
+		f.check(f.sim.RejectConnection(theirs, "on hold"))
+		time.Sleep(time.Hour)
+		before, err := f.s.azure.GetPrivateEndpoint(t.Context(), f.onlyID("orders"), nil)
+		f.check(err)
+
+		user := f.another()
+		user.s.defaults = defaults{cluster: f.s.defaults.cluster, resourceGroup: "mine"}
+		var warnings []string
+		user.s.warn = func(text string) { warnings = append(warnings, text) }
+		spec, err := names{}.findOrNew(t.Context(), user.s, wish{maxReplacements: 1}, "orders")
+		if err == nil {
+			_, err = user.s.connectInFleet(t.Context(), spec)
+		}
+		f.refusal(err)
+		after, err := f.s.azure.GetPrivateEndpoint(t.Context(), before.ID, nil)
+		if f.check(err); after.NetworkInterfaceID != before.NetworkInterfaceID {
+			t.Errorf("the command replaced %s, which is outside the profile's resource group; warnings: %q", theirs, warnings)
+		}
+	})
+}
+
+// The user's endpoint has lost its registration, and another team has a rejected endpoint with the same
+// name at the same node group. Both are in the default subscription. The name is ambiguous, as it is for
+// disconnect, so connect must not replace the other team's endpoint.
+func TestConnectByNameKeepsTheNamesakeOfAnUnregisteredEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		theirs := f.connect(names{}, "orders")
+		f.check(f.sim.RejectConnection(theirs, "on hold"))
+		before, err := f.s.azure.GetPrivateEndpoint(t.Context(), f.onlyID("orders"), nil)
+		f.check(err)
+		f.sim.AddResourceGroup("mine", "eastus2")
+		mine := names{resourceGroup: "mine"}
+		f.connect(mine, "orders")
+		spec, err := mine.newSpec(f.s.defaults, wish{}, "orders")
+		f.check(err)
+		f.unregister(spec)
+
+		user := f.another()
+		user.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+		var warnings []string
+		user.s.warn = func(text string) { warnings = append(warnings, text) }
+		if spec, err = (names{}).findOrNew(t.Context(), user.s, wish{maxReplacements: 1}, "orders"); err == nil {
+			_, err = user.s.connectInFleet(t.Context(), spec)
+		}
+		f.refusal(err)
+		after, err := f.s.azure.GetPrivateEndpoint(t.Context(), before.ID, nil)
+		if f.check(err); after.NetworkInterfaceID != before.NetworkInterfaceID {
+			t.Errorf("the ambiguous name replaced %s; warnings: %q", theirs, warnings)
+		}
+	})
+}
