@@ -168,3 +168,27 @@ func TestClusterFlagDoesNotChangeTheNodeGroupOfAnEntryWithItsOwnCluster(t *testi
 		}
 	})
 }
+
+// The fleet's cluster is outside the default project, and the file no longer lists the only endpoint in a
+// second subscription. TiDB Cloud reports the cluster as not found for a few seconds while the plan is made.
+// The run then sees that the cluster exists, so it must delete the endpoint, fail or warn.
+func TestPruningReportsAClusterThatWasBrieflyNotFound(t *testing.T) {
+	for _, outage := range []time.Duration{0, 5 * time.Second} {
+		t.Run(outage.String(), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.check(f.sim.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{DefaultProjectOnly: true}))
+				cluster := f.sim.AddCluster(simulator.Cluster{ProjectID: f.sim.AddProject("billing")}).ClusterID
+				defaults := "defaults: {cluster: '" + cluster + "'}\n"
+				f.applyFleet(defaults + shop("a", "b\n  subnet: "+f.subnetInNewSubscription()))
+				time.Sleep(time.Hour)
+				if outage > 0 {
+					f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "clusters/" + cluster, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004", For: outage}))
+				}
+				d, err := f.another().planFleet(defaults + shop("a")).apply(t.Context())
+				if f.refusal(err); err == nil && len(d.warnings) == 0 && len(f.inAzure("b")) > 0 {
+					t.Errorf("pruning succeeded without a warning, but %q remains", f.inAzure("b"))
+				}
+			})
+		})
+	}
+}

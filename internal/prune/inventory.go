@@ -94,7 +94,7 @@ func (r registration) nodeGroup() endpoint.NodeGroupID {
 
 // registrations lists the endpoints of all clusters. Without a project ID the API may cover only the
 // default project (described), so the projects of the given clusters are listed too if necessary. With
-// allProjects, so is every project that the API key can see, and denied has the errors of those it skips.
+// allProjects or a missing cluster, so is every project that the API key can see, and denied has the errors of those it skips.
 func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects bool) (all []registration, denied []error, err error) {
 	seen, projects := map[string]bool{}, []string{}
 	list := func(project string) error {
@@ -123,7 +123,8 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 		}
 		cluster, err := rereadIfNotFound(func() (tidbcloud.Cluster, error) { return f.TiDB.GetCluster(ctx, id, nil) })
 		if errors.Is(err, tidbcloud.ErrNotFound) {
-			continue // the cluster was deleted
+			allProjects = true // the cluster was probably deleted, but if not, its project is unknown
+			continue
 		}
 		if project := cluster.Labels["tidb.cloud/project"]; err == nil && !slices.Contains(projects, project) {
 			err = list(project)
