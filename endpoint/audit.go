@@ -66,7 +66,8 @@ func (c *Client) maxVerdictAge() time.Duration {
 // where a list has several pages. The second look reads a node group's cluster, service and list again,
 // or each project's list for an endpoint of an unknown cluster. For an endpoint that is not Approved, Audit also
 // reads the service of each node group outside the scope that lists it. Before it marks a host name as safe
-// to delete, Audit lists the subscriptions and the cluster's node groups again, and reads each endpoint whose IP address it does not know.
+// to delete, Audit lists the subscriptions and the cluster's node groups again, and reads each endpoint
+// whose IP address it does not know.
 //
 // A part of the scope that cannot be read is left out, with every conclusion that needs it, and
 // is named by an error that comes with the audit of the rest. The audit is nil only

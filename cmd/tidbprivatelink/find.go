@@ -14,7 +14,7 @@ import (
 )
 
 // Every command accepts the same forms of ENDPOINT: a resource ID, a name whose resource group
-// comes from the flags, the profile or the subnet, or a name that TiDB Cloud lists exactly once.
+// comes from the flags, the profile or the subnet, or a name that the node group has exactly once.
 
 // nameAlone reports whether an ENDPOINT argument is a name rather than a resource ID.
 func nameAlone(text string) bool { return !strings.Contains(text, "/") }
