@@ -149,7 +149,7 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 				plan.Orphans = append(plan.Orphans, orphan{r.id, r.nodeGroup(), err == nil})
 			}
 		}
-		if _, other := current[id]; !orphaned && (!other || tagAllows(found[id].PrivateEndpoint, r)) {
+		if earlier, other := current[id]; !orphaned && (!other || r.supersedes(earlier, found[id].PrivateEndpoint)) {
 			current[id] = r
 		}
 	}
@@ -243,4 +243,10 @@ func (f Fleet) search(ctx context.Context, found inventory, groups map[ResourceG
 	}
 	slices.Sort(unsearched)
 	return slices.Compact(unsearched), nil
+}
+
+// supersedes reports whether r is more likely than an earlier entry to be the registration of e.
+func (r registration) supersedes(earlier registration, e privatelink.PrivateEndpoint) bool {
+	ending := lasting(earlier.EndpointState) && !lasting(r.EndpointState)
+	return tagAllows(e, r) && (!ending || !tagAllows(e, earlier))
 }
