@@ -19,7 +19,7 @@ func (n names) checkReplaceable(ctx context.Context, s *session, w wish, text st
 		return err
 	}
 	d, err := n.searchDeletion(ctx, s, w, id)
-	if err == nil && !d.spec.EndpointID.Equal(found) {
+	if err == nil && (d.clusterMissing || !d.spec.EndpointID.Equal(found)) {
 		err = misused("the name %q may not refer to %s, which --max-replacements could delete; pass the endpoint's resource ID", id.Name, found)
 	}
 	return err

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"net/http"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // Another team has a working endpoint named orders at the default node group. The user's endpoint with
@@ -94,4 +97,36 @@ func TestConnectByNameKeepsTheNamesakeOfAnUnregisteredEndpoint(t *testing.T) {
 			t.Errorf("the ambiguous name replaced %s; warnings: %q", theirs, warnings)
 		}
 	})
+}
+
+// A cluster has endpoints named "orders" in two subscriptions, so the name is ambiguous. TiDB Cloud briefly
+// reports the cluster as not found while disconnect searches for the name. Both endpoints must be kept.
+func TestDisconnectByNameKeepsAnAmbiguousEndpointIfTheClusterIsBrieflyNotFound(t *testing.T) {
+	for _, outage := range []time.Duration{0, time.Second, 10 * time.Second, time.Minute} {
+		t.Run(outage.String(), func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.connect(names{}, "orders")
+				mine := f.another()
+				mine.s.defaults.subnet = f.subnetInNewSubscription()
+				mine.connect(names{}, "orders")
+				time.Sleep(time.Hour)
+
+				cli := f.another()
+				cli.s.defaults = defaults{cluster: f.s.defaults.cluster, subscription: f.s.defaults.subscription}
+				var printed []string
+				cli.s.warn = func(text string) { printed = append(printed, text) }
+				if outage > 0 {
+					f.check(f.sim.InjectFault(simulator.Fault{
+						Cloud: "tidbcloud", Method: http.MethodGet, Path: "clusters/" + f.s.defaults.cluster + "/**",
+						Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "49900004", For: outage,
+					}))
+				}
+				warnings, err := cli.disconnect(names{}, "orders")
+				f.refusal(err)
+				if left := f.inAzure("orders"); len(left) != 2 {
+					t.Errorf("disconnect returned %v with the warnings %q, and left only %q", err, append(printed, warnings...), left)
+				}
+			})
+		})
+	}
 }

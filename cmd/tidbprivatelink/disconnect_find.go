@@ -20,19 +20,26 @@ type deletion struct {
 	spec     endpoint.Spec
 	inAzure  bool // a read has returned the private endpoint
 	searched bool // a search has supplied the subscription or the resource group
+	// clusterMissing means that the search did not find the cluster, and so saw none of its registrations.
+	clusterMissing bool
 	leftovers
 }
 
 // findDeletionTwice repeats a search by name that finds nothing, because both clouds can omit a new
-// endpoint from their lists. For an endpoint whose ID is known, Disconnect rules out stale reads.
+// endpoint from their lists. It also repeats a search that did not find the cluster, because the name may
+// be ambiguous if the cluster exists. For an endpoint whose ID is known, Disconnect rules out stale reads.
 func (n names) findDeletionTwice(ctx context.Context, s *session, w wish, text string) (deletion, error) {
 	d, err := n.findDeletion(ctx, s, w, text)
-	if err != nil || d.spec.EndpointID.Name != "" {
+	missing := "endpoint"
+	switch {
+	case err != nil, d.spec.EndpointID.Name != "" && !d.clusterMissing:
 		return d, err
+	case d.clusterMissing:
+		missing = "cluster"
 	}
-	s.progress.say("confirm", "no endpoint found; searching again in 2 minutes to rule out stale reads")
+	s.progress.say("confirm", "no "+missing+" found; searching again in 2 minutes to rule out stale reads")
 	if err := pipeline.Sleep(ctx, s.real(confirmAfter)); err != nil {
-		return d, fmt.Errorf("confirm that there is no endpoint named %q: %w", text, err)
+		return d, fmt.Errorf("repeat the search for an endpoint named %q: %w", text, err)
 	}
 	return n.findDeletion(ctx, s, w, text)
 }
@@ -114,7 +121,7 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 			return d, err
 		}
 		d, err = n.findDeletion(ctx, s, w, d.spec.EndpointID.String())
-		d.searched = true
+		d.searched, d.clusterMissing = true, found.tidbErr != nil
 		return d, err
 	}
 	d.leftovers = s.leftovers(ctx, d.spec, id, found, true)

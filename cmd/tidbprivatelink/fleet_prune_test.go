@@ -642,6 +642,9 @@ func TestFleetWarnsThatOnlyTheLastFileApplies(t *testing.T) {
 		r := f.run(exitDone, "name: orders\nendpoints: [{endpoint: orders}]", "fleet -f other.yaml -f -")
 		f.wantText(r.log, "other.yaml: ignored, because only the last --file applies")
 		f.wantEndpoints("orders")
+		r = f.run(exitUsage, "name: orders\nendpoints: [{endpoint: billing}]", "fleet -f other.yaml -f - --prune --yes --max-deletions 1")
+		f.wantText(r.log, "could delete endpoints that other.yaml lists")
+		f.wantEndpoints("orders")
 	})
 }
 

@@ -68,6 +68,9 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		if err := r.planDeletions(ctx, specs); err != nil {
 			return nil, err
 		}
+		if o.prune && len(o.ignoredFiles) > 0 && len(r.deletions.Targets) > 0 {
+			return nil, misused("only the last --file applies, so --prune could delete endpoints that %s lists; list all of the fleet's endpoints in one file, and pass only that file", o.ignoredFiles[0])
+		}
 	}
 	pruned := r.prunedByName()
 	if err := cmp.Or(r.checkEmptyFields(pruned), r.checkEmptyClusters(specs)); err != nil {
