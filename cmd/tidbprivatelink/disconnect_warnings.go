@@ -132,7 +132,7 @@ func (s *session) oldRegistrations(ctx context.Context, spec endpoint.Spec) (l l
 		}
 	}
 	for _, c := range s.otherRegistrations(ctx, spec.NodeGroup, false, failed) {
-		if strings.EqualFold(c.EndpointID, spec.EndpointID.String()) && c.Status != endpoint.StatusDiscovered && c.Status != endpoint.StatusDeleting {
+		if remainsOf(c, spec.EndpointID) {
 			l.warn("%s is still registered at another node group or cluster; to delete that registration, pass the resource ID with --node-group %s --cluster %s", c.EndpointID, c.NodeGroup.ID, c.NodeGroup.Cluster)
 		}
 	}
@@ -143,7 +143,12 @@ func (s *session) oldRegistrations(ctx context.Context, spec endpoint.Spec) (l l
 // after a failed read, and it preceded the wait that rules out stale reads.
 func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) leftovers {
 	id := first.spec.EndpointID
-	l := s.leftovers(ctx, first.spec, id, s.namesakes(ctx, first.spec.NodeGroup, id), byName)
+	found := s.namesakes(ctx, first.spec.NodeGroup, id)
+	l := s.leftovers(ctx, first.spec, id, found, byName)
+	if !s.progress.unregistered && slices.ContainsFunc(found.registrations, func(c endpoint.Connection) bool { return remainsOf(c, id) }) {
+		l.inDoubt = true // TiDB Cloud may have reported the cluster as missing during the deletion
+		l.warn("TiDB Cloud still lists a registration of %s; run the command again with that resource ID", id)
+	}
 	if l.incomplete {
 		l.inDoubt = l.inDoubt || first.inDoubt
 		for _, text := range first.warnings {
@@ -151,4 +156,9 @@ func (s *session) searchAgain(ctx context.Context, first deletion, byName bool) 
 		}
 	}
 	return l
+}
+
+// remainsOf reports whether c is a registration of id that stays until somebody deletes it.
+func remainsOf(c endpoint.Connection, id privatelink.PrivateEndpointID) bool {
+	return strings.EqualFold(c.EndpointID, id.String()) && c.Status != endpoint.StatusDiscovered && c.Status != endpoint.StatusDeleting
 }

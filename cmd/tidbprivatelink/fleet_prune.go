@@ -86,6 +86,10 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 	}
 	warnOf(r.deletions.Adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
 	warnOf(r.deletions.Missing, "listed in the file but not found in Azure", "if such an endpoint was created in the last two minutes, wait and run the command again")
+	for _, unchecked := range r.deletions.Unchecked {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s may have a leftover registration at cluster %s, whose endpoint service was not found; unless that cluster is being deleted, check it with the audit command",
+			unchecked.PrivateEndpointID, unchecked.NodeGroup.Cluster))
+	}
 	for _, orphan := range r.deletions.Orphans {
 		remedy := fmt.Sprintf("use the audit command to confirm that the endpoint is missing before you delete the registration with disconnect --cluster %s --node-group %s", orphan.NodeGroup.Cluster, orphan.NodeGroup.ID)
 		if orphan.Reused { // disconnect rejects an endpoint of another service
@@ -94,7 +98,7 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 		r.warnings = append(r.warnings, fmt.Sprintf("%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure or could not be read, so its owner is unknown; %s", orphan.PrivateEndpointID, remedy))
 	}
 	if denied := r.deletions.Denied; len(denied) > 0 {
-		r.warnings = append(r.warnings, "--all-clusters skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: "+r.session.words.failure(denied[0]).Error)
+		r.warnings = append(r.warnings, "the search skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: "+r.session.words.failure(denied[0]).Error)
 	}
 	if unsearched := r.deletions.Unsearched; len(unsearched) > 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("your Azure credential cannot list the endpoints in %s (%s); if the fleet has endpoints there, they are found only if you can read them",

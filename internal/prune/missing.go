@@ -34,6 +34,10 @@ func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, kno
 	return err == nil && service.NodeGroup.ID == cmp.Or(a.ID, b.ID), err
 }
 
+// errNoService means that TiDB Cloud lists a registration but does not find its endpoint service. Either
+// the cluster is being deleted, which also deletes the registration, or the response is wrong.
+var errNoService = errors.New("the endpoint service of the registration was not found")
+
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
 // omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it. shared means
 // that the endpoint's ID has several registrations.
@@ -58,7 +62,7 @@ func (f Fleet) orphaned(ctx context.Context, r registration, shared bool, found 
 	}
 	service, err := rereadIfNotFound(func() (endpoint.ServiceSnapshot, error) { return known.get(ctx, f.Client, group) })
 	if errors.Is(err, endpoint.ErrNotFound) {
-		return false, nil // the registration is deleted with its cluster
+		return false, errNoService
 	} else if err != nil {
 		return false, err
 	}

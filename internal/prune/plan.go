@@ -55,6 +55,8 @@ type Plan struct {
 	Targets []Target
 	// Kept is the number of listed endpoints that the fleet owns and keeps.
 	Kept int
+	// Unchecked are the registrations that may be orphans, but whose endpoint service was not found.
+	Unchecked []orphan
 	// Adopted are the listed endpoints that DeleteListed leaves because the fleet did not create them.
 	Adopted []privatelink.PrivateEndpointID
 	// Missing are the listed endpoints that DeleteListed finds in neither cloud. Azure may not show an
@@ -134,7 +136,9 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		// registrations of an owned endpoint always matter, because only an orphan may contradict its tag.
 		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) || f.owns(found[id].PrivateEndpoint) {
 			orphaned, err = f.orphaned(ctx, r, count[id] > 1, found, services)
-			if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
+			if errors.Is(err, errNoService) {
+				plan.Unchecked = append(plan.Unchecked, orphan{PrivateEndpointID: r.id, NodeGroup: r.nodeGroup()})
+			} else if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
 				return Plan{}, err
 			}
 		}
