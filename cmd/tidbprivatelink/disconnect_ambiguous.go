@@ -25,17 +25,23 @@ func (n names) checkReplaceable(ctx context.Context, s *session, w wish, text st
 	return err
 }
 
-// checkClusterNamesake returns an error if the user may mean a deleted cluster of the default project. Its
-// name then selects another project's cluster, and its endpoints remain in Azure as Disconnected.
-func (n names) checkClusterNamesake(s *session, cluster string, found namesakes, candidate string) error {
+// checkDisconnectedNamesake returns an error if the user may mean the endpoint of a deleted cluster or node
+// group, which remains in Azure as Disconnected. The name of that cluster may now select another project's
+// cluster, and without a node group ID the search covers the default node group instead.
+func (n names) checkDisconnectedNamesake(s *session, group endpoint.NodeGroupID, found namesakes, candidate string) error {
 	i := slices.IndexFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool {
 		return disconnected(e) && n.selects(e.ID.String()) && !strings.EqualFold(e.ID.String(), candidate)
 	})
-	if i < 0 || !slices.Contains(s.namedElsewhere, cluster) {
-		return nil
+	switch {
+	case i < 0:
+	case slices.Contains(s.namedElsewhere, group.Cluster):
+		return misused("the cluster name refers to cluster %s outside your default project and selects %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted, and the endpoint's resource ID",
+			group.Cluster, candidate, found.endpoints[i].ID)
+	case group.ID == "":
+		return misused("the name %q refers to %s, but the disconnected endpoint %s may belong to a deleted node group or cluster; pass the endpoint's resource ID",
+			lastSegment(candidate), candidate, found.endpoints[i].ID)
 	}
-	return misused("the cluster name refers to cluster %s outside your default project and selects %s, but the disconnected endpoint %s may belong to a deleted cluster with the same name; pass the ID of the cluster with --cluster, even if it was deleted",
-		cluster, candidate, found.endpoints[i].ID)
+	return nil
 }
 
 // checkOtherNodeGroups returns an error if the user has not chosen a node group, and another node group
@@ -119,7 +125,7 @@ func (s *session) checkUnambiguous(ctx context.Context, spec endpoint.Spec, scop
 		}
 	}
 	matches, _ := scope.partition(found.matching(spec))
-	if err := scope.checkClusterNamesake(s, spec.NodeGroup.Cluster, found, selected.String()); err != nil {
+	if err := scope.checkDisconnectedNamesake(s, spec.NodeGroup, found, selected.String()); err != nil {
 		return err
 	}
 	if spec.SubnetID == (privatelink.SubnetID{}) {

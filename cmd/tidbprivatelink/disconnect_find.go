@@ -111,7 +111,7 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 		if err := s.checkSearched(id, candidates[0], found.azureErr); err != nil {
 			return d, err
 		}
-		if err := n.checkClusterNamesake(s, d.spec.NodeGroup.Cluster, found, candidates[0]); err != nil {
+		if err := n.checkDisconnectedNamesake(s, d.spec.NodeGroup, found, candidates[0]); err != nil {
 			return d, err
 		}
 		if err := n.checkOtherNodeGroups(ctx, s, d.spec.NodeGroup, found, candidates[0]); err != nil {

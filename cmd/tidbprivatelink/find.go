@@ -96,6 +96,10 @@ func (n names) findOrNew(ctx context.Context, s *session, w wish, text string) (
 	}
 	there, err := s.azure.GetPrivateEndpoint(ctx, spec.EndpointID, nil)
 	switch {
+	case errors.Is(err, privatelink.ErrNotFound) && nameAlone(text):
+		// With --subnet alone, the name could refer to another resource group.
+		return spec, misused("no subnet specified, and Azure did not find %s; to create it, use --subnet with the subnet's resource ID, and add --resource-group %s",
+			spec.EndpointID, quoted(spec.EndpointID.ResourceGroupName))
 	case errors.Is(err, privatelink.ErrNotFound):
 		return spec, noSubnet()
 	case err != nil:
