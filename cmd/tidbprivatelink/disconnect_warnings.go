@@ -35,9 +35,11 @@ func (n names) warnOfOverriddenFlags(s *session, w wish, text string) {
 
 // leftovers describes what has the endpoint's name but is not deleted by disconnect.
 type leftovers struct {
-	warnings   []string
-	inDoubt    bool // the argument may refer to one of them
-	incomplete bool // a part of the search failed
+	// afterDeletion means that both parts of the endpoint were deleted, so the search is only a precaution.
+	afterDeletion bool
+	warnings      []string
+	inDoubt       bool // the argument may refer to one of them
+	incomplete    bool // a part of the search failed
 }
 
 func (l *leftovers) warn(format string, args ...any) {
@@ -71,7 +73,7 @@ func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatel
 	}
 	selected := endpoint.NodeGroupID{Cluster: spec.NodeGroup.Cluster, ID: cmp.Or(spec.NodeGroup.ID, found.service.NodeGroup.ID)}
 	var reported []string
-	for _, c := range slices.Concat(found.registrations, s.otherRegistrations(ctx, selected, groupMissing, l.failed)) {
+	for _, c := range slices.Concat(found.registrations, s.otherRegistrations(ctx, selected, groupMissing, &l)) {
 		sameID := strings.EqualFold(c.EndpointID, spec.EndpointID.String())
 		if !strings.EqualFold(lastSegment(c.EndpointID), id.Name) || sameID && c.NodeGroup == selected {
 			continue
@@ -97,25 +99,28 @@ func (s *session) leftovers(ctx context.Context, spec endpoint.Spec, id privatel
 	return l
 }
 
-// otherRegistrations returns the registrations at every node group but the selected one, and reports
-// the result of each request to failed. It lists the cluster's node groups one by one, because a narrow API key may not list
+// otherRegistrations returns the registrations at every node group but the selected one, and records
+// failures in l. It lists the cluster's node groups one by one, because a narrow API key may not list
 // all clusters.
-func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, groupMissing bool, failed func(err error, place, remedy string)) []endpoint.Connection {
+func (s *session) otherRegistrations(ctx context.Context, selected endpoint.NodeGroupID, groupMissing bool, l *leftovers) []endpoint.Connection {
 	all, err := s.everywhere(ctx)
-	failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
+	if l.afterDeletion && errors.Is(err, endpoint.ErrPermission) {
+		err = nil // a narrow API key would be warned after every deletion
+	}
+	l.failed(err, "other clusters", "if the endpoint is registered with another cluster, pass its ID with --cluster")
 	all = slices.DeleteFunc(all, func(c endpoint.Connection) bool { return c.NodeGroup.Cluster == selected.Cluster })
 	cluster, err := s.tidb.GetCluster(ctx, selected.Cluster, nil)
 	if groupMissing && errors.Is(err, endpoint.ErrNotFound) { // two reads agree that the cluster is gone
 		return all
 	}
-	failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")
+	l.failed(err, "the other node groups of cluster "+selected.Cluster, "if the endpoint is registered at another node group, pass its ID with --node-group")
 	for _, group := range cluster.TidbNodeSetting.TidbNodeGroups {
 		other := endpoint.NodeGroupID{Cluster: selected.Cluster, ID: group.TidbNodeGroupID}
 		if other == selected || selected.ID == "" && group.IsDefaultGroup {
 			continue
 		}
 		listed, err := relist.Connections(ctx, s.tidb, other.Cluster, other.ID, "")
-		failed(err, "node group "+other.ID, "if the endpoint is registered there, pass --node-group "+other.ID)
+		l.failed(err, "node group "+other.ID, "if the endpoint is registered there, pass --node-group "+other.ID)
 		for _, c := range listed {
 			all = append(all, endpoint.Connection{NodeGroup: other, EndpointID: c.EndpointID, Status: endpoint.Status(c.EndpointState)})
 		}
@@ -124,14 +129,10 @@ func (s *session) otherRegistrations(ctx context.Context, selected endpoint.Node
 }
 
 // oldRegistrations warns about the registrations that a deleted endpoint has left at other node groups, as
-// after it was deleted in Azure and connected elsewhere. An API key need not have access to those.
+// after it was deleted in Azure and connected elsewhere.
 func (s *session) oldRegistrations(ctx context.Context, spec endpoint.Spec) (l leftovers) {
-	failed := func(err error, place, remedy string) {
-		if !errors.Is(err, endpoint.ErrPermission) {
-			l.failed(err, place, remedy)
-		}
-	}
-	for _, c := range s.otherRegistrations(ctx, spec.NodeGroup, false, failed) {
+	l.afterDeletion = true
+	for _, c := range s.otherRegistrations(ctx, spec.NodeGroup, false, &l) {
 		if remainsOf(c, spec.EndpointID) {
 			l.warn("%s is still registered at another node group or cluster; to delete that registration, pass the resource ID with --node-group %s --cluster %s", c.EndpointID, c.NodeGroup.ID, c.NodeGroup.Cluster)
 		}

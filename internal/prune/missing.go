@@ -40,12 +40,14 @@ var errNoService = errors.New("the endpoint service of the registration was not 
 
 // orphaned reports whether a registration has lost its private endpoint. A list can lag behind, or
 // omit what a narrow role may read, so it reads an endpoint that is not in found, and adds it. shared means
-// that the endpoint's ID has several registrations.
-func (f Fleet) orphaned(ctx context.Context, r registration, shared bool, found inventory, known services) (bool, error) {
+// that the endpoint's ID has several registrations, and searched that its subscription could be listed.
+func (f Fleet) orphaned(ctx context.Context, r registration, shared, searched bool, found inventory, known services) (bool, error) {
 	if _, ok := found[key(r.id)]; !ok {
 		switch err := found.add(ctx, f.Azure, r.id); {
 		case errors.Is(err, privatelink.ErrNotFound):
 			return lasting(r.EndpointState), nil
+		case searched && errors.Is(err, privatelink.ErrAuthentication):
+			return false, err // the credential works in this tenant, so the failure proves nothing
 		case inaccessible(err):
 			// Deleting a resource group also deletes its role assignments, so only TiDB Cloud's message can tell.
 			return r.Message != "" && lasting(r.EndpointState), nil

@@ -135,7 +135,8 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		// A cluster leaves the scope with its last entry, but the resource group often stays. The
 		// registrations of an owned endpoint always matter, because only an orphan may contradict its tag.
 		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) || f.owns(found[id].PrivateEndpoint) {
-			orphaned, err = f.orphaned(ctx, r, count[id] > 1, found, services)
+			searched := !slices.Contains(plan.Unsearched, groupOf(r.id).SubscriptionID)
+			orphaned, err = f.orphaned(ctx, r, count[id] > 1, searched, found, services)
 			if errors.Is(err, errNoService) {
 				plan.Unchecked = append(plan.Unchecked, orphan{PrivateEndpointID: r.id, NodeGroup: r.nodeGroup()})
 			} else if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
