@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,21 +18,25 @@ import (
 // clientOmittingOnce returns a client, and a function that removes a property from its next read of the
 // testbed's private endpoint.
 func (w testbed) clientOmittingOnce() (*endpoint.Client, func(property string)) {
-	var omitted string
+	var next atomic.Pointer[string] // an audit sends requests concurrently
 	client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
 		response, err := w.Simulator.Do(r)
-		if err != nil || omitted == "" || !readsEndpoint(r, w.Spec) || response.StatusCode != http.StatusOK {
+		if err != nil || !readsEndpoint(r, w.Spec) || response.StatusCode != http.StatusOK {
 			return response, err
+		}
+		omitted := next.Swap(nil)
+		if omitted == nil {
+			return response, nil
 		}
 		var resource map[string]any
 		check(w.t, json.NewDecoder(response.Body).Decode(&resource))
 		properties, _ := resource["properties"].(map[string]any)
-		delete(properties, omitted)
+		delete(properties, *omitted)
 		body, err := json.Marshal(resource)
-		omitted, response.Body, response.ContentLength = "", io.NopCloser(bytes.NewReader(body)), int64(len(body))
+		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 		return response, err
 	})
-	return client, func(property string) { omitted = property }
+	return client, func(property string) { next.Store(&property) }
 }
 
 // handleOfAReusedName returns the Endpoint of a connection that was removed an hour ago, and a spec with its
