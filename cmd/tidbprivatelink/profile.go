@@ -34,21 +34,24 @@ func profileFile() string {
 
 // chosen returns the settings of the selected profile.
 func (a *app) chosen() (map[string]string, error) {
-	all, err := readProfiles(a.profiles)
+	doc, err := readProfileDocument(a.profiles)
 	if err != nil {
 		return nil, err
 	}
-	name := a.profileName()
-	if all[name] == nil && name != usualProfile {
-		return nil, misused("profile %q not found (available profiles: %s); to create it, run '%s'", name, listOrNone(slices.Sorted(maps.Keys(all))), commandLine([]string{"config", "set", "SETTING", "VALUE", "--profile", name}))
-	}
+	all, name := doc.profiles, a.profileName()
 	a.checkedProfile.Do(func() {
+		if doc.more {
+			a.warn(fmt.Sprintf("ignoring everything after the first YAML document in %s; remove the --- lines between the profiles", a.profiles))
+		}
 		for _, key := range slices.Sorted(maps.Keys(all[name])) {
 			if err := checkSetting(key); err != nil {
 				a.warn(fmt.Sprintf("ignoring a setting of profile %q in %s: %v", name, a.profiles, err))
 			}
 		}
 	})
+	if all[name] == nil && name != usualProfile {
+		return nil, misused("profile %q not found (available profiles: %s); to create it, run '%s'", name, listOrNone(slices.Sorted(maps.Keys(all))), commandLine([]string{"config", "set", "SETTING", "VALUE", "--profile", name}))
+	}
 	return all[name], nil
 }
 

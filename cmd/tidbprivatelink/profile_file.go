@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -79,8 +78,7 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 	if err := decoder.Decode(&doc.root); err != nil && !errors.Is(err, io.EOF) {
 		return nil, cmp.Or(invisibleMistake(text), errors.New(strings.TrimPrefix(err.Error(), "yaml: ")))
 	}
-	var next any
-	doc.more = !errors.Is(decoder.Decode(&next), io.EOF) && next != nil
+	doc.more = hasContent(decoder)
 	if len(doc.root.Content) == 0 || doc.root.Content[0].ShortTag() == "!!null" {
 		for line := range strings.Lines(string(text)) {
 			if line = strings.TrimSpace(line); strings.HasPrefix(line, "#") {
@@ -108,6 +106,16 @@ func parseProfiles(text []byte) (*profileDocument, error) {
 		}
 	}
 	return doc, nil
+}
+
+// hasContent reports whether any remaining YAML document is invalid or not empty.
+func hasContent(decoder *yaml.Decoder) bool {
+	for {
+		var next any
+		if err := decoder.Decode(&next); err != nil || next != nil {
+			return !errors.Is(err, io.EOF)
+		}
+	}
 }
 
 // invisibleMistake reports the first white space that YAML does not accept, or returns nil. Call it
@@ -211,83 +219,4 @@ func (d *profileDocument) text() ([]byte, error) {
 		return bytes.ReplaceAll(b.Bytes(), []byte("\n"), []byte("\r\n")), err
 	}
 	return b.Bytes(), err
-}
-
-// changeSetting sets one value in the profiles file, or removes it if value is "".
-func changeSetting(file, profile, key, value string) error {
-	if file == "" {
-		return misused("cannot find your configuration directory; set the HOME environment variable")
-	}
-	doc, err := readProfileDocument(file)
-	if err != nil {
-		return err
-	}
-	if doc.more {
-		return misused("cannot change %s because it contains more than one YAML document; remove the --- lines between the profiles", file)
-	}
-	if _, present := doc.profiles[profile][key]; value != "" {
-		doc.set(profile, key, value)
-	} else if present {
-		doc.unset(profile, key)
-	} else {
-		return nil
-	}
-	text, err := doc.text()
-	if err == nil {
-		doc, err = parseProfiles(text)
-	}
-	if err != nil || doc.profiles[profile][key] != value {
-		return fmt.Errorf("cannot change %s in profile %q because the setting is shared through a YAML anchor; edit %s instead", key, profile, file)
-	}
-	if err := replaceFile(file, text); err != nil {
-		return fmt.Errorf("cannot save profiles to %s: %w; check that HOME is set to a writable directory", file, err)
-	}
-	return nil
-}
-
-// replaceFile writes a file atomically. It follows symbolic links and keeps the file's permissions.
-func replaceFile(file string, text []byte) error {
-	file, err := linkTarget(file)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-		return err
-	}
-	temporary, err := os.CreateTemp(filepath.Dir(file), "profiles")
-	if err != nil {
-		return err
-	}
-	_, err = temporary.Write(text)
-	if info, missing := os.Stat(file); missing == nil {
-		err = errors.Join(err, temporary.Chmod(info.Mode().Perm()))
-	}
-	if err = errors.Join(err, temporary.Sync(), temporary.Close()); err == nil {
-		err = os.Rename(temporary.Name(), file)
-	}
-	if err != nil {
-		_ = os.Remove(temporary.Name())
-	}
-	return err
-}
-
-// linkTarget resolves symbolic links. Unlike [filepath.EvalSymlinks], it accepts a link whose
-// target does not exist yet.
-func linkTarget(file string) (string, error) {
-	const maxLinks = 40
-	for range maxLinks {
-		target, err := os.Readlink(file)
-		if err != nil {
-			return file, nil // not a link
-		}
-		if !filepath.IsAbs(target) {
-			directory, err := filepath.EvalSymlinks(filepath.Dir(file))
-			if err != nil {
-				return "", err
-			}
-			target = filepath.Join(directory, target)
-		}
-		file = target
-	}
-	return "", errors.New("too many levels of symbolic links")
 }

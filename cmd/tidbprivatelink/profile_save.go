@@ -1,0 +1,108 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/statefile"
+)
+
+// changeSetting sets one value in the profiles file, or removes it if value is "".
+func changeSetting(file, profile, key, value string) error {
+	if file == "" {
+		return misused("cannot find your configuration directory; set the HOME environment variable")
+	}
+	target, lock, saveErr := lockProfiles(file) // the error matters only if there is something to save
+	defer lock.Close()
+	doc, err := readProfileDocument(file)
+	if err != nil {
+		return err
+	}
+	if doc.more {
+		return misused("cannot change %s because it contains more than one YAML document; remove the --- lines between the profiles", file)
+	}
+	if _, present := doc.profiles[profile][key]; value != "" {
+		doc.set(profile, key, value)
+	} else if present {
+		doc.unset(profile, key)
+	} else {
+		return nil
+	}
+	text, err := doc.text()
+	if err == nil {
+		doc, err = parseProfiles(text)
+	}
+	if err != nil || doc.profiles[profile][key] != value {
+		return fmt.Errorf("cannot change %s in profile %q because the setting is shared through a YAML anchor; edit %s instead", key, profile, file)
+	}
+	if saveErr == nil {
+		saveErr = replaceFile(target, text)
+	}
+	switch {
+	case errors.Is(saveErr, statefile.ErrInUse):
+		return fmt.Errorf("cannot save profiles to %s because another process has locked %s.lock; wait until that process ends, then try again", file, target)
+	case saveErr != nil:
+		return fmt.Errorf("cannot save profiles to %s: %w; check that HOME is set to a writable directory", file, saveErr)
+	}
+	return nil
+}
+
+// lockProfiles keeps concurrent commands from overwriting each other's changes. It returns the path of
+// the file without symbolic links.
+func lockProfiles(file string) (target string, lock *statefile.File, err error) {
+	const timeout, pause = 10 * time.Second, 20 * time.Millisecond
+	if target, err = linkTarget(file); err != nil {
+		return "", nil, err
+	}
+	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
+		return "", nil, err
+	}
+	for start := time.Now(); ; time.Sleep(pause) {
+		if lock, err = statefile.Open(target); !errors.Is(err, statefile.ErrInUse) || time.Since(start) >= timeout {
+			return target, lock, err
+		}
+	}
+}
+
+// replaceFile writes a file atomically. It keeps the file's permissions.
+func replaceFile(file string, text []byte) error {
+	temporary, err := os.CreateTemp(filepath.Dir(file), "profiles")
+	if err != nil {
+		return err
+	}
+	_, err = temporary.Write(text)
+	if info, missing := os.Stat(file); missing == nil {
+		err = errors.Join(err, temporary.Chmod(info.Mode().Perm()))
+	}
+	if err = errors.Join(err, temporary.Sync(), temporary.Close()); err == nil {
+		err = os.Rename(temporary.Name(), file)
+	}
+	if err != nil {
+		_ = os.Remove(temporary.Name())
+	}
+	return err
+}
+
+// linkTarget resolves symbolic links. Unlike [filepath.EvalSymlinks], it accepts a link whose
+// target does not exist yet.
+func linkTarget(file string) (string, error) {
+	const maxLinks = 40
+	for range maxLinks {
+		target, err := os.Readlink(file)
+		if err != nil {
+			return file, nil // not a link
+		}
+		if !filepath.IsAbs(target) {
+			directory, err := filepath.EvalSymlinks(filepath.Dir(file))
+			if err != nil {
+				return "", err
+			}
+			target = filepath.Join(directory, target)
+		}
+		file = target
+	}
+	return "", errors.New("too many levels of symbolic links")
+}
