@@ -130,3 +130,30 @@ func TestDisconnectByNameKeepsAnAmbiguousEndpointIfTheClusterIsBrieflyNotFound(t
 		})
 	}
 }
+
+// The user's node group was deleted, which disconnected their endpoint. Another team has a working endpoint
+// with the same name in the same subscription. disconnect must keep it, even without a default subscription.
+func TestDisconnectByNameWithoutASubscriptionKeepsAWorkingNamesake(t *testing.T) {
+	for _, subscription := range []string{"set", "not set"} {
+		t.Run(subscription, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				theirs, group := f.connect(names{}, "orders"), f.secondNodeGroup()
+				f.sim.AddResourceGroup("mine", "eastus2")
+				f.connect(names{resourceGroup: "mine", nodeGroup: group}, "orders")
+				f.deleteNodeGroup(group)
+				time.Sleep(time.Hour)
+
+				user := f.another()
+				if user.s.defaults = (defaults{cluster: f.s.defaults.cluster}); subscription == "set" {
+					user.s.defaults.subscription = f.s.defaults.subscription
+				}
+				var printed []string
+				user.s.warn = func(text string) { printed = append(printed, text) }
+				warnings, err := user.disconnect(names{}, "orders")
+				if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) {
+					t.Errorf("the command deleted the other team's working endpoint; warnings: %q", append(printed, warnings...))
+				}
+			})
+		})
+	}
+}

@@ -102,6 +102,16 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	} else {
 		candidates, err = n.candidates(found, id)
 	}
+	if err == nil && len(candidates) == 1 && id.SubscriptionID == "" {
+		// Only Azure shows an unregistered endpoint that makes the name ambiguous.
+		registered, invalid := privatelink.ParsePrivateEndpointID(candidates[0])
+		if invalid != nil {
+			return d, invalid
+		}
+		id.SubscriptionID = registered.SubscriptionID
+		found.endpoints, found.azureErr = s.namesakesInAzure(ctx, id)
+		candidates, err = n.candidates(found, id)
+	}
 	switch {
 	case err != nil:
 		return d, err

@@ -23,7 +23,7 @@ const (
 	maxMergeDepth  = 10_000 // of mappings that have not been read yet
 )
 
-var errTooManyValues = fmt.Errorf("the file has more than %d keys and values; split it into smaller files of at most %d endpoints each", maxFleetValues, maxFleet)
+var errTooManyValues = fmt.Errorf("the file has more than %d keys and values; split it into smaller files of at most %d endpoints each, with different fleet names", maxFleetValues, maxFleet)
 
 // parseDocument returns the root of a YAML or JSON document, or nil if the text has none.
 func parseDocument(text []byte) (*yaml.Node, error) {

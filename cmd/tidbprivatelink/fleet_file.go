@@ -106,7 +106,7 @@ func parseFleet(in io.Reader) (*fleetFile, error) {
 		return nil, err
 	}
 	if len(text) > maxFleetFile {
-		return nil, fmt.Errorf("the file is larger than %d MiB; split it into smaller files", maxFleetFile>>20)
+		return nil, fmt.Errorf("the file is larger than %d MiB; split it into smaller files with different fleet names", maxFleetFile>>20)
 	}
 	if text, err = textfile.Decode(text); err != nil {
 		return nil, err
@@ -233,7 +233,7 @@ func (p *fleetParser) endpoints(f field) error {
 	case list.Kind != yaml.SequenceNode:
 		return looksLike("line %d: \"endpoints\" must be a list, but is %s", f.line, shownValue(list))
 	case len(list.Content) > maxFleet:
-		return fmt.Errorf("the file lists %d endpoints, but the maximum is %d; split it into smaller files", len(list.Content), maxFleet)
+		return fmt.Errorf("the file lists %d endpoints, but the maximum is %d; split it into smaller files with different fleet names", len(list.Content), maxFleet)
 	}
 	for _, node := range list.Content {
 		if isNull(resolved(node)) { // an entry that is commented out leaves its "-" behind

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -57,4 +58,31 @@ func TestPruningWarnsOfTheRegistrationOfAnEntryThatMovedToTheDefaultNodeGroup(t 
 			t.Errorf("pruning reported %q and no run warned, but a registration remains: %q", d.rows[1:], left)
 		}
 	})
+}
+
+// A fleet's endpoint was deleted in Azure, and its entry moved to another cluster. When the entry is pruned,
+// TiDB Cloud lists the old registration, but denies one read of its endpoint service. Pruning must warn.
+func TestPruningReportsAnOldRegistrationIfItsServiceIsDenied(t *testing.T) {
+	for _, read := range []string{"allowed", "denied"} {
+		t.Run(read, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				old := f.sim.AddCluster(simulator.Cluster{}).ClusterID
+				f.applyFleet(shop("a", "b\n  cluster: '"+old+"'"))
+				f.deleteInAzure(f.onlyID("b"))
+				time.Sleep(time.Hour)
+				warnings := f.another().applyWithoutPruning(shop("a", "b"))
+				time.Sleep(time.Hour)
+				if read == "denied" {
+					f.check(f.sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "clusters/" + old + "/**", Kind: simulator.FaultKindRefuse, Status: http.StatusForbidden}))
+				}
+
+				d, err := f.another().planFleet(shop("a")).apply(t.Context())
+				f.check(err)
+				time.Sleep(time.Hour)
+				if left := f.registrationsOf("b"); len(left) > 0 && len(warnings)+len(d.warnings) == 0 {
+					t.Errorf("pruning reported %q and no run warned, but a registration remains: %q", d.rows[2:], left)
+				}
+			})
+		})
+	}
 }

@@ -87,7 +87,7 @@ func (r *fleetRun) planDeletions(ctx context.Context, listed []endpoint.Spec) (e
 	warnOf(r.deletions.Adopted, "listed in the file but not created by this fleet, and therefore not deleted", "to delete such an endpoint, use the disconnect command")
 	warnOf(r.deletions.Missing, "listed in the file but not found in Azure", "if such an endpoint was created in the last two minutes, wait and run the command again")
 	for _, unchecked := range r.deletions.Unchecked {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s may have a leftover registration at cluster %s, whose endpoint service was not found; unless that cluster is being deleted, check it with the audit command",
+		r.warnings = append(r.warnings, fmt.Sprintf("%s may have a leftover registration at cluster %s, whose endpoint service could not be read; unless that cluster is being deleted, check it with the audit command",
 			unchecked.PrivateEndpointID, unchecked.NodeGroup.Cluster))
 	}
 	for _, orphan := range r.deletions.Orphans {

@@ -27,7 +27,9 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 		}
 		id := privatelink.PrivateEndpointID{SubscriptionID: spec.SubnetID.SubscriptionID, ResourceGroupName: group, Name: spec.EndpointID.Name}
 		existing, err := groups.read(ctx, r.session, id)
-		if errors.Is(err, endpoint.ErrPermission) { // the role need not cover endpoints in the subnet's group
+		// The group contains the subnet, so it should exist. The role need not cover its endpoints.
+		missed := err == nil && existing.ProvisioningState == "" && groups.list(ctx, r.session, id).notFound
+		if missed || errors.Is(err, endpoint.ErrPermission) {
 			unchecked[group] = append(unchecked[group], id.Name)
 		} else if err != nil {
 			return err
@@ -38,7 +40,7 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 		}
 	}
 	for _, group := range slices.Sorted(maps.Keys(unchecked)) {
-		r.warn(unchecked[group], fmt.Sprintf("could not check whether the fleet already owns such an endpoint in the subnet's resource group %s, because Azure denied the read, so the endpoint in your profile's resource group may be a duplicate", group),
+		r.warn(unchecked[group], fmt.Sprintf("could not check whether the fleet already owns such an endpoint in the subnet's resource group %s, because Azure denied the read or did not find the group, so the endpoint in your profile's resource group may be a duplicate", group),
 			`to select a group, set "resourceGroup" in the file or pass --resource-group`)
 	}
 	return problems.usageError()

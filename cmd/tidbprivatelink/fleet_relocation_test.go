@@ -315,3 +315,34 @@ func TestFleetWarnsIfTheListOfTheSubnetsGroupOmitsItsEndpoint(t *testing.T) {
 		}
 	})
 }
+
+// A fleet owns an endpoint in the subnet's resource group, and is applied with a profile that selects
+// another group. Azure briefly answers the reads of the subnet's group with 404. The command must not
+// silently create a second endpoint.
+func TestProfileDoesNotDuplicateAFleetsEndpointAfterABriefNotFound(t *testing.T) {
+	for outage, failures := range map[string]int{"no read": 0, "one read": 1, "two reads": 2} {
+		t.Run(outage, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.applyFleet(shop("orders"))
+				f.sim.AddResourceGroup("mine", "eastus2")
+				time.Sleep(time.Hour)
+				if failures > 0 {
+					f.check(f.sim.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodGet, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceGroupNotFound", Times: failures}))
+				}
+
+				user := f.another()
+				user.s.defaults.resourceGroup = "mine"
+				file, err := parseFleet(strings.NewReader(shop("orders")))
+				f.check(err)
+				r, err := (&app{}).newFleetRun(t.Context(), user.s, file, fleetOptions{})
+				if f.refusal(err); err != nil {
+					return
+				}
+				d, err := r.apply(t.Context())
+				if f.check(err); len(d.warnings) == 0 && len(f.inAzure("orders")) > 1 {
+					t.Errorf("the command succeeded without a warning, but there are two endpoints: %q", f.inAzure("orders"))
+				}
+			})
+		})
+	}
+}

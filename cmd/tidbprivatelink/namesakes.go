@@ -33,10 +33,15 @@ func (s *session) namesakes(ctx context.Context, group endpoint.NodeGroupID, id 
 		found.registrations[i].NodeGroup = found.service.NodeGroup // a response may omit it
 	}
 	if id.SubscriptionID != "" {
-		found.endpoints, found.azureErr = s.privateEndpoints(ctx, id.SubscriptionID, "")
-		found.endpoints = slices.DeleteFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return !strings.EqualFold(e.ID.Name, id.Name) })
+		found.endpoints, found.azureErr = s.namesakesInAzure(ctx, id)
 	}
 	return found
+}
+
+// namesakesInAzure returns the private endpoints that have the subscription and the name of id.
+func (s *session) namesakesInAzure(ctx context.Context, id privatelink.PrivateEndpointID) ([]privatelink.PrivateEndpoint, error) {
+	all, err := s.privateEndpoints(ctx, id.SubscriptionID, "")
+	return slices.DeleteFunc(all, func(e privatelink.PrivateEndpoint) bool { return !strings.EqualFold(e.ID.Name, id.Name) }), err
 }
 
 // matching returns the sorted IDs of the node group's endpoints that spec describes. If the node group

@@ -49,7 +49,7 @@ const surveyConcurrency = 16
 // survey reads what the verdict on each connection needs: the endpoint service, unless it is among
 // known, and the private endpoint. The results are in the order of the connections.
 func (s *session) survey(ctx context.Context, all []endpoint.Connection, known ...endpoint.ServiceSnapshot) []surveyed {
-	services, groups := map[endpoint.NodeGroupID]surveyed{}, map[string]groupListing{}
+	services, groups := map[endpoint.NodeGroupID]surveyed{}, groupListings{}
 	for _, service := range known {
 		services[service.NodeGroup] = surveyed{service: service}
 	}
@@ -70,11 +70,7 @@ func (s *session) survey(ctx context.Context, all []endpoint.Connection, known .
 			continue
 		}
 		id := result.endpoint.ID
-		key := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
-		if _, read := groups[key]; !read {
-			groups[key] = s.listGroup(ctx, id)
-		}
-		group := groups[key]
+		group := groups.list(ctx, s, id)
 		if result.err = group.err; group.err != nil {
 			continue
 		}
@@ -101,6 +97,7 @@ func (s *session) surveyService(ctx context.Context, group endpoint.NodeGroupID)
 // groupListing is the list of a resource group's private endpoints.
 type groupListing struct {
 	endpoints map[string]privatelink.PrivateEndpoint // by lowercase name
+	notFound  bool                                   // Azure did not find the resource group
 	err       error
 }
 
@@ -111,7 +108,7 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 	if err != nil && !errors.Is(err, endpoint.ErrNotFound) && !errors.Is(err, endpoint.ErrPermission) {
 		return groupListing{err: err}
 	}
-	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}}
+	listing := groupListing{endpoints: map[string]privatelink.PrivateEndpoint{}, notFound: errors.Is(err, endpoint.ErrNotFound)}
 	for _, e := range all {
 		listing.endpoints[strings.ToLower(e.ID.Name)] = e
 	}
@@ -121,17 +118,23 @@ func (s *session) listGroup(ctx context.Context, id privatelink.PrivateEndpointI
 // groupListings caches the lists of resource groups by lowercase SUBSCRIPTION/GROUP.
 type groupListings map[string]groupListing
 
-// read returns a private endpoint, or the zero value if it does not exist. It lists each resource group once.
-func (g groupListings) read(ctx context.Context, s *session, id privatelink.PrivateEndpointID) (privatelink.PrivateEndpoint, error) {
+// list returns the list of the resource group of id. It lists each resource group once.
+func (g groupListings) list(ctx context.Context, s *session, id privatelink.PrivateEndpointID) groupListing {
 	key := strings.ToLower(id.SubscriptionID + "/" + id.ResourceGroupName)
 	if _, listed := g[key]; !listed {
 		g[key] = s.listGroup(ctx, id)
 	}
-	if err := g[key].err; err != nil {
-		return privatelink.PrivateEndpoint{}, err
+	return g[key]
+}
+
+// read returns a private endpoint, or the zero value if it does not exist.
+func (g groupListings) read(ctx context.Context, s *session, id privatelink.PrivateEndpointID) (privatelink.PrivateEndpoint, error) {
+	group := g.list(ctx, s, id)
+	if group.err != nil {
+		return privatelink.PrivateEndpoint{}, group.err
 	}
 	// Azure can omit what the role may not read, instead of denying the list.
-	return s.completed(ctx, id, g[key].endpoints[strings.ToLower(id.Name)], false)
+	return s.completed(ctx, id, group.endpoints[strings.ToLower(id.Name)], false)
 }
 
 // privateEndpoints lists a resource group, or the whole subscription if group is "". With an

@@ -55,7 +55,7 @@ type Plan struct {
 	Targets []Target
 	// Kept is the number of listed endpoints that the fleet owns and keeps.
 	Kept int
-	// Unchecked are the registrations that may be orphans, but whose endpoint service was not found.
+	// Unchecked are the registrations that may be orphans, but whose endpoint service could not be read.
 	Unchecked []orphan
 	// Adopted are the listed endpoints that DeleteListed leaves because the fleet did not create them.
 	Adopted []privatelink.PrivateEndpointID
@@ -137,9 +137,9 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 		if _, own := ownGroups[groupOf(r.id)]; own || inScope(r.ClusterID) || f.owns(found[id].PrivateEndpoint) {
 			searched := !slices.Contains(plan.Unsearched, groupOf(r.id).SubscriptionID)
 			orphaned, err = f.orphaned(ctx, r, count[id] > 1, searched, found, services)
-			if errors.Is(err, errNoService) {
+			if errors.Is(err, errNoService) || errors.Is(err, endpoint.ErrPermission) && !inScope(r.ClusterID) {
 				plan.Unchecked = append(plan.Unchecked, orphan{PrivateEndpointID: r.id, NodeGroup: r.nodeGroup()})
-			} else if err != nil && (inScope(r.ClusterID) || !errors.Is(err, endpoint.ErrPermission)) {
+			} else if err != nil {
 				return Plan{}, err
 			}
 		}
