@@ -60,6 +60,7 @@ func (d door) applyAt(now time.Time, c *backdoor.Command[*world.State], args any
 	d.state.Because(d.cause(c.Name))
 	result, err := c.Apply(d.state, now, args)
 	if err != nil {
+		d.state.RewindIDs()
 		return result, err
 	}
 	if c.Recorded || c.Told {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -80,7 +81,8 @@ func (q *savedRequest) withoutSecrets(published *kernel.Secrets) *savedRequest {
 // the account and the keys of storage accounts follow. What programs sent as a secret is not
 // in it, see [Exchange]. After loading, REDACTED stands where a template wrote the value of a
 // secure parameter into a resource; names and locations stay. The text begins with the
-// version of its format. The error is [ErrNotRecorded] or that of the writer.
+// version of its format. The error is [ErrNotRecorded] or that of the writer. Save also fails, and writes
+// nothing, if a template depends on a secret in such a way that the state could not be loaded.
 func (s *Simulator) Save(w io.Writer) error {
 	var (
 		out       saved
@@ -101,11 +103,36 @@ func (s *Simulator) Save(w io.Writer) error {
 			return err
 		}
 	}
-	return out.write(w, published)
+	if out.removeSecrets(published) {
+		if _, err := rebuild(out, &Options{Clock: Manual(), JournalLimit: -1, RecordBytes: -1}); err != nil {
+			return errDependsOnSecret
+		}
+	}
+	return out.write(w)
+}
+
+var errDependsOnSecret = errors.New("simulator: save: the state could not be loaded again, because a deployment depends on a secret and secrets are not saved: " +
+	"create the state again, and compute names, references and conditions only from parameters that are not secure and whose names do not suggest a secret")
+
+// removeSecrets redacts the steps. It reports whether that changed a deployment, whose template may then
+// create other resources.
+func (out *saved) removeSecrets(published *kernel.Secrets) (deployment bool) {
+	out.Steps = slices.Clone(out.Steps)
+	for i := range out.Steps {
+		sent := out.Steps[i].Request
+		q := sent.withoutSecrets(published)
+		if q != nil && world.CloudOf(q.Path) == kernel.Azure && (q.Body != sent.Body || strings.Contains(q.Body, kernel.Redacted)) {
+			// An update that changed only a secret changes nothing when it is replayed.
+			out.Checksums.Versions = ""
+			deployment = deployment || strings.Contains(strings.ToLower(q.Path), "/microsoft.resources/deployments/")
+		}
+		out.Steps[i].Request = q
+	}
+	return deployment
 }
 
 // write writes the text step by step, because the whole text may be large.
-func (out saved) write(w io.Writer, published *kernel.Secrets) error {
+func (out saved) write(w io.Writer) error {
 	head, err := json.Marshal(out.savedHead)
 	if err != nil {
 		return err
@@ -117,12 +144,6 @@ func (out saved) write(w io.Writer, published *kernel.Secrets) error {
 	for i, step := range out.Steps {
 		if i > 0 {
 			_ = b.WriteByte(',')
-		}
-		sent := step.Request
-		step.Request = sent.withoutSecrets(published)
-		if q := step.Request; q != nil && world.CloudOf(q.Path) == kernel.Azure && (q.Body != sent.Body || strings.Contains(q.Body, kernel.Redacted)) {
-			// An update that changed only a secret changes nothing when it is replayed.
-			out.Checksums.Versions = ""
 		}
 		text, err := json.Marshal(step)
 		if err != nil {
@@ -166,6 +187,11 @@ func Load(r io.Reader, options *Options) (*Simulator, error) {
 	if in.Steps == nil || in.Started.IsZero() {
 		return nil, errors.New("simulator: load: the field Started or Steps is missing: pass the complete output of Simulator.Save or GET /_sim/state")
 	}
+	return rebuild(in, options)
+}
+
+// rebuild replays a state in the current format.
+func rebuild(in saved, options *Options) (*Simulator, error) {
 	var o Options
 	if options != nil {
 		o = *options

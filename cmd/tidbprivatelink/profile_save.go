@@ -54,7 +54,7 @@ func changeSetting(file, profile, key, value string) error {
 // the file without symbolic links.
 func lockProfiles(file string) (target string, lock *statefile.File, err error) {
 	const timeout, pause = 10 * time.Second, 20 * time.Millisecond
-	if target, err = linkTarget(file); err != nil {
+	if target, err = statefile.LinkTarget(file); err != nil {
 		return "", nil, err
 	}
 	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
@@ -84,25 +84,4 @@ func replaceFile(file string, text []byte) error {
 		_ = os.Remove(temporary.Name())
 	}
 	return err
-}
-
-// linkTarget resolves symbolic links. Unlike [filepath.EvalSymlinks], it accepts a link whose
-// target does not exist yet.
-func linkTarget(file string) (string, error) {
-	const maxLinks = 40
-	for range maxLinks {
-		target, err := os.Readlink(file)
-		if err != nil {
-			return file, nil // not a link
-		}
-		if !filepath.IsAbs(target) {
-			directory, err := filepath.EvalSymlinks(filepath.Dir(file))
-			if err != nil {
-				return "", err
-			}
-			target = filepath.Join(directory, target)
-		}
-		file = target
-	}
-	return "", errors.New("too many levels of symbolic links")
 }

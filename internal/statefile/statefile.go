@@ -53,6 +53,9 @@ func resolve(path string) (string, error) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		return target, nil
 	}
+	if path, err = LinkTarget(path); err != nil {
+		return "", err
+	}
 	folder, err := filepath.EvalSymlinks(filepath.Dir(path))
 	return filepath.Join(folder, filepath.Base(path)), err
 }

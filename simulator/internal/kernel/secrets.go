@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -61,15 +62,17 @@ func (s *Secrets) know(text string, secret bool) {
 	s.known[text], s.hide = secret, nil
 }
 
-// Public reports whether a string that was sent as a secret is public. IP addresses are
-// public.
+var resourceID = regexp.MustCompile(`(?i)^/subscriptions/[0-9a-f-]{36}(/[\pL\pN_.()-]+)*$`)
+
+// Public reports whether a string that was sent as a secret is public. IP addresses and Azure
+// resource IDs are public.
 func (s *Secrets) Public(text string) bool {
 	if secret, known := s.known[text]; known {
 		return !secret
 	}
 	_, noPrefix := netip.ParsePrefix(text)
 	_, noAddress := netip.ParseAddr(text)
-	return noPrefix == nil || noAddress == nil
+	return noPrefix == nil || noAddress == nil || resourceID.MatchString(text)
 }
 
 // Published returns a copy whose Public method can be called while the simulator keeps

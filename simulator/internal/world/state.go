@@ -71,7 +71,7 @@ func (s *State) Step(now time.Time, r *kernel.Request) (reply kernel.Reply, due,
 	before, seq := len(s.kernel.Changes), s.kernel.Seq
 	reply = s.route(now, r)
 	if reply.Status >= 400 && len(s.kernel.Changes) == before && s.kernel.Seq == seq {
-		*s.kernel.IDs.Rand = s.began // nobody has seen the IDs that were drawn
+		s.RewindIDs()
 		reply.Traceless = true
 	}
 	return reply, s.kernel.Changes[:before], s.kernel.Changes[before:]
@@ -101,6 +101,10 @@ func (s *State) IDPosition() []byte {
 	position, _ := s.began.MarshalBinary() // never fails
 	return position
 }
+
+// RewindIDs takes back the IDs that the latest request or command generated. A rejected step is not
+// saved, so it must not change the IDs that follow.
+func (s *State) RewindIDs() { *s.kernel.IDs.Rand = s.began }
 
 // SeekIDs moves the ID generator to a position that IDPosition returned.
 func (s *State) SeekIDs(position []byte) error { return s.kernel.IDs.Rand.UnmarshalBinary(position) }
