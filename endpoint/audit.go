@@ -51,7 +51,8 @@ func (c *Client) maxVerdictAge() time.Duration {
 // An endpoint leads to TiDB Cloud if it connects to the private link service of one
 // of the clusters, by resource ID or by an alias that a registered endpoint uses, or
 // to any other service in the Azure subscriptions of those services, such as the
-// service of a deleted cluster.
+// service of a deleted cluster. An unregistered endpoint that is Rejected or Disconnected
+// also counts if its alias has the name of one of the clusters' services.
 //
 // Nothing is called safe to delete because of one wrong or stale reading: each
 // candidate is read again after [AuditOptions].Interval, one by one in Azure, and

@@ -278,6 +278,20 @@ func (a *auditing) learnAliases() {
 	}
 }
 
+// serviceOfDeadAlias returns the audited service that a dead connection refers to by alias. TiDB Cloud
+// stops listing an endpoint when its registration is deleted, so learnAliases can miss that alias.
+func (a *auditing) serviceOfDeadAlias(connection privatelink.Connection) (ServiceSnapshot, bool) {
+	if !dead(connection.Status) {
+		return ServiceSnapshot{}, false
+	}
+	for _, key := range slices.Sorted(maps.Keys(a.services)) {
+		if service := a.services[key]; targets(connection.ServiceID, connection.Status, service, false) {
+			return service, true
+		}
+	}
+	return ServiceSnapshot{}, false
+}
+
 // subscriptionOf returns the subscription in a resource ID, in lower case; "" if
 // there is none.
 func subscriptionOf(id string) string {
@@ -293,6 +307,9 @@ func (a *auditing) see(ctx context.Context, endpoint privatelink.PrivateEndpoint
 	listed := a.connections[strings.ToLower(endpoint.ID.String())]
 	for _, connection := range endpoint.Connections {
 		service, known := a.services[strings.ToLower(connection.ServiceID)]
+		if !known && !best(listed).Status.registered() && !a.unlisted {
+			service, known = a.serviceOfDeadAlias(connection)
+		}
 		if !known && !a.providers[subscriptionOf(connection.ServiceID)] {
 			continue
 		}

@@ -334,3 +334,23 @@ func (w testbed) reaches(c endpoint.Connection) bool {
 	check(w.t, conn.Close())
 	return true
 }
+
+// An adopted endpoint connects by alias. Somebody deletes its registration in the TiDB Cloud console, which
+// leaves it Disconnected in Azure. Its cluster still exists, and Audit must report the endpoint.
+func TestAuditReportsADisconnectedEndpointWithAnAlias(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		w.createInAzure(w.Spec, w.alias(w.Simulator.Snapshot().Clusters[0].NodeGroups[0].ServiceID))
+		time.Sleep(time.Hour)
+		w.connect(w.Spec)
+		check(t, w.handle(w.Client).Unregister(t.Context(), nil))
+		time.Sleep(time.Hour)
+		if left := w.Simulator.Snapshot().PrivateEndpoints; len(left) != 1 || left[0].ConnectionStatus != "Disconnected" {
+			t.Fatalf("got endpoints %+v, want one that is Disconnected", left)
+		}
+		if audit := w.audit(w.Client, w.Spec.NodeGroup.Cluster); len(audit.Findings) != 1 || audit.Findings[0].Kind != endpoint.FindingKindDead {
+			t.Error("Audit does not report the endpoint as dead:", audit)
+		}
+	})
+}
