@@ -36,7 +36,10 @@ type reconcileState struct {
 	removalState
 }
 
-// loadState returns the state that the options carry. A damaged state is the same as none.
+// damagedState is the warning that replaces the records of a state that cannot be decoded.
+const damagedState = "a saved state could not be decoded, so the endpoints of earlier specs may not have been deleted. Run an audit to find them"
+
+// loadState returns the state that the options carry. A damaged state yields only a warning.
 func (c *Client) loadState(options *ReconcileOptions) reconcileState {
 	switch {
 	case options == nil:
@@ -47,8 +50,8 @@ func (c *Client) loadState(options *ReconcileOptions) reconcileState {
 			return state
 		}
 		var whole Reconciliation
-		if len(text) > maxStateSize || json.Unmarshal([]byte(text), &whole) != nil {
-			return reconcileState{}
+		if len(text) > maxStateSize || text != "" && json.Unmarshal([]byte(text), &whole) != nil {
+			return reconcileState{removalState: removalState{Warning: damagedState}}
 		}
 		return whole.state(c.confirmAfter())
 	case options.Previous != nil:
@@ -85,7 +88,10 @@ func (s reconcileState) result() Reconciliation {
 func (r Reconciliation) state(confirmAfter time.Duration) reconcileState {
 	state, ok := decodeState(r.State)
 	if !ok {
-		return r.migrate(confirmAfter)
+		if state = r.migrate(confirmAfter); r.State != "" && !json.Valid([]byte(r.State)) {
+			state.warn(damagedState)
+		}
+		return state
 	}
 	if !r.Looked.IsZero() && !state.Result.Looked.IsZero() {
 		state.shift(r.Looked.Sub(state.Result.Looked)) // the times in State are relative to Looked

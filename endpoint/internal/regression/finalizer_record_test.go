@@ -418,3 +418,22 @@ func TestStaleReadOfAPredecessorWithTheSameInterfaceNameKeepsTheRecord(t *testin
 		})
 	}
 }
+
+// The state that recorded the endpoint of an earlier spec is truncated, so the finalizer cannot delete that endpoint.
+func TestFinalizerWarnsOfADamagedState(t *testing.T) {
+	t.Parallel()
+	for _, reconciledAgain := range []bool{false, true} {
+		bubble(t, fmt.Sprint("reconciled again ", reconciledAgain), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			renamed := w.Spec
+			renamed.EndpointID.Name = "renamed"
+			state := w.reconciled(renamed, w.reconciled(w.Spec, ""))[:256]
+			if reconciledAgain {
+				state = w.reconciled(renamed, state)
+			}
+			if result, err := w.finalized(renamed, state); err != nil || !strings.Contains(result.Message, "could not be decoded") {
+				t.Errorf("got %v and the message %q, want success with a warning", err, result.Message)
+			}
+		})
+	}
+}
