@@ -25,6 +25,9 @@ func (r *run) act(ctx context.Context, action Action) error {
 	if (action == ActionDeleteEndpoint || action == ActionUnregister) && (unsure || !limited && !rejected(err)) {
 		r.Deleted.set(action, true)
 		r.retire(before.Connection.ID)
+		if action == ActionDeleteEndpoint && err != nil {
+			r.Doubt = doubt{} // the name may be free now, so a retry needs its own confirmation
+		}
 		if action == ActionDeleteEndpoint || !outdated {
 			// Only a registered endpoint can be ready, so the interface need not be saved.
 			r.client.seen.retire(before.NetworkInterfaceID, time.Now().Add(r.client.retiredFor()))

@@ -181,7 +181,20 @@ func (r *run) lookAfter(ctx context.Context, action Action) error {
 	if r.failure != nil {
 		return r.failure
 	}
+	if err == nil && r.skippedPreflight(action) {
+		err = r.look(ctx)
+	}
 	return r.tolerate(ctx, err)
+}
+
+// skippedPreflight reports whether the run has just waited out somebody else's deletion and is about to
+// create the endpoint. The preflight is incomplete while either cloud is deleting it.
+func (r *run) skippedPreflight(awaited Action) bool {
+	if !r.goal.preflight || r.Begun != (tried{}) || awaited != ActionWaitForEndpoint && awaited != ActionWaitForUnregistration {
+		return false
+	}
+	e := r.endpoint.Snapshot()
+	return e.ProvisioningState == "" && e.Connection.Status.Acceptable()
 }
 
 // lookFor reads what an action waits for.

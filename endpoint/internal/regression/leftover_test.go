@@ -245,3 +245,36 @@ func TestInterruptedReplacementSaysWhichSideRemains(t *testing.T) {
 		})
 	}
 }
+
+// Connect starts with a read-only API key while a cloud is still deleting an earlier endpoint. As at any
+// other time, it must check the key before it creates a private endpoint that it cannot register.
+func TestReadOnlyKeyCreatesNothingAfterWaitingForADeletion(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range map[string]func(testbed){
+		"nothing is being deleted": func(testbed) {},
+		"TiDB Cloud is deleting the registration": func(w testbed) {
+			old := w.connect(w.Spec).Connection
+			w.deleteInAzure(w.Spec.EndpointID)
+			_, err := w.TiDB.BeginDeletePrivateEndpointConnection(w.t.Context(), old.NodeGroup.Cluster, old.NodeGroup.ID, old.ID, nil)
+			check(w.t, err)
+		},
+		"Azure is deleting the private endpoint": func(w testbed) {
+			w.connect(w.Spec)
+			w.unregister()
+			_, err := w.Azure.BeginDeletePrivateEndpoint(w.t.Context(), w.Spec.EndpointID, nil)
+			check(w.t, err)
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			prepare(w)
+			_, err := w.client(w.Simulator.AddAPIKey(simulator.RoleProjectViewer, w.Simulator.Account().ProjectID), w.Simulator.Do).Connect(t.Context(), w.Spec, nil)
+			if !errors.Is(err, endpoint.ErrPermission) {
+				t.Fatalf("got %v, want ErrPermission", err)
+			}
+			if left := w.remains(); left != "" {
+				t.Errorf("Connect leaves %s, and the error is: %v", left, err)
+			}
+		})
+	}
+}

@@ -312,3 +312,49 @@ func TestReplacementRegistersASuccessorThatAppearsDuringTheAcceptance(t *testing
 		w.wantConnectToKeepSuccessor(spec, 65*time.Second)
 	})
 }
+
+// Somebody has deleted a registration in the console, so its endpoint is Disconnected. Two programs connect
+// the spec, and only the first may replace. Azure carries out its deletion, but a gateway reports a timeout
+// 50 seconds later. Meanwhile, the second program creates the endpoint. The first program's reads of both
+// clouds lag by up to 90 seconds. It must not delete the new endpoint.
+func TestRetriedDeletionOfADisconnectedEndpointSparesTheNewEndpoint(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		spec := w.Spec
+		spec.MaxReplacements = 1
+		w.connect(spec)
+		w.unregister()
+		time.Sleep(time.Hour)
+		stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
+		var until time.Time
+		var theirs string
+		done := make(chan error, 1)
+		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+			if body, ok := stale.bodies[r.URL.String()]; ok && r.Method == http.MethodGet && time.Now().Before(until) {
+				return answer(r, http.StatusOK, body)
+			}
+			response, err := w.Simulator.Do(r)
+			if r.Method != http.MethodDelete || !strings.EqualFold(r.URL.Path, spec.EndpointID.String()) || !until.IsZero() {
+				return response, err
+			}
+			until = time.Now().Add(90 * time.Second)
+			go func() {
+				_, err := w.process().Connect(t.Context(), w.Spec, nil)
+				done <- err
+			}()
+			time.Sleep(50 * time.Second)
+			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+			check(t, err)
+			theirs = created.NetworkInterfaceID
+			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
+		})
+		_, first := client.Connect(t.Context(), spec, nil)
+		second := <-done
+		if now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); err != nil || now.NetworkInterfaceID != theirs {
+			t.Fatalf("the second program's endpoint is gone; the first Connect returns %v, and the second %v", first, second)
+		}
+		check(t, first)
+		check(t, second)
+	})
+}
