@@ -169,13 +169,30 @@ func (c *Client) Resume(ctx context.Context, key string) error {
 }
 
 func (c *Client) update(ctx context.Context, key, name string, arguments ...any) error {
-	handle, err := c.temporal.UpdateWorkflow(ctx, client.UpdateWorkflowOptions{
-		WorkflowID: WorkflowID(key), UpdateName: name, Args: arguments, WaitForStage: client.WorkflowUpdateStageCompleted,
-	})
-	if err == nil {
-		err = handle.Get(ctx, nil)
+	for {
+		handle, err := c.temporal.UpdateWorkflow(ctx, client.UpdateWorkflowOptions{
+			WorkflowID: WorkflowID(key), UpdateID: newUpdateID(), UpdateName: name, Args: arguments, WaitForStage: client.WorkflowUpdateStageCompleted,
+		})
+		if err == nil {
+			err = handle.Get(ctx, nil)
+		}
+		if !unordered(err) {
+			return c.explain(ctx, key, err)
+		}
+		if err := awaitNewRun(ctx); err != nil {
+			return err
+		}
 	}
-	return c.explain(ctx, key, err)
+}
+
+// awaitNewRun pauses before a call is repeated for a run that has just started.
+func awaitNewRun(ctx context.Context) error {
+	select {
+	case <-time.After(50 * time.Millisecond):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 // Status returns the status of the fleet of a key. For a closed workflow it returns the last
@@ -236,10 +253,9 @@ func (c *Client) query(ctx context.Context, key string, result any, name string,
 		if last, err := c.closed(ctx, key); last != nil || err != nil {
 			return last, err
 		}
-		select { // the Query reached a run that has a successor, as during a continue-as-new
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		// The Query reached a run that has a successor, as during a continue-as-new.
+		if err := awaitNewRun(ctx); err != nil {
+			return nil, err
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package temporal
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -57,13 +58,17 @@ func (e *entity) listen(ctx workflow.Context) error {
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateRemove, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Remove: ids})
 			return nil
-		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
-			return rejection(checkIDs(opRemove, ids))
+		}, workflow.UpdateHandlerOptions{Validator: func(ctx workflow.Context, ids endpointIDs) error {
+			return cmp.Or(e.checkOrder(ctx), rejection(checkIDs(opRemove, ids)))
 		}, Description: "Disconnects and deletes endpoints."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateRelease, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Release: ids})
 			return nil
-		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
+		}, workflow.UpdateHandlerOptions{Validator: func(ctx workflow.Context, ids endpointIDs) error {
+			// A delay could let a pending removal begin, so accept a Release that can override no other call.
+			if err := e.checkOrder(ctx); err != nil && e.accepted > 0 {
+				return err
+			}
 			return rejection(e.checkRelease(ids))
 		}, Description: "Stops managing endpoints and leaves them connected."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdatePause, func(ctx workflow.Context, pause *bool) error {

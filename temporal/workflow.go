@@ -80,6 +80,7 @@ func Workflow(ctx workflow.Context, input Input) error {
 	if err := e.listen(ctx); err != nil {
 		return err
 	}
+	e.listening = true
 	for {
 		if err := e.sleep(ctx); err != nil {
 			return err
@@ -111,6 +112,8 @@ type entity struct {
 	// accepted counts the changes of this run. len(Changes) does not grow when a change
 	// supersedes another.
 	accepted int
+	// listening means that all handlers are set, so Updates are delivered in the order of their arrival.
+	listening bool
 }
 
 func newEntity(input Input) *entity {

@@ -59,6 +59,10 @@ func checkFleet(ctx context.Context, fleets *temporal.Client, key string, grace 
 
 // restartFleet starts a new run of a closed workflow and checks all endpoints.
 func restartFleet(ctx context.Context, fleets *temporal.Client, key string) error {
+	// If Temporal has no history for the key, Set would start an empty fleet.
+	if _, err := fleets.Status(ctx, key); err != nil {
+		return err
+	}
 	if err := fleets.Set(ctx, key); err != nil {
 		return err
 	}
@@ -107,6 +111,9 @@ func moveFleet(ctx context.Context, fleets *temporal.Client, from, to string) er
 	for _, member := range members {
 		if member.Removing {
 			return fmt.Errorf("%s is being removed; try again when that has finished", member.EndpointID.Name)
+		}
+		if err := member.Err(); err != nil {
+			return fmt.Errorf("%s has failed; fix, remove or release it first: %w", member.EndpointID.Name, err)
 		}
 	}
 	for batch := range slices.Chunk(members, 500) {

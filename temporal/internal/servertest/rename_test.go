@@ -2,9 +2,12 @@ package servertest
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
+
+	"go.temporal.io/api/serviceerror"
 
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
@@ -70,4 +73,24 @@ func TestRenameLargeFleet(t *testing.T) {
 	w.must(moveFleet(ctx, w.fleets, "old", "new"))
 	w.has(ctx, "old")
 	w.untilOf(ctx, "new", func(s temporal.Status) bool { return s.Pending == 1001 })
+}
+
+// A failed member may have a registration at a former cluster, which the new fleet would not know.
+func TestRenameRejectsAFailedMember(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	w.here()
+	spec := w.specs(1, 1)[0]
+	spec.NodeGroup.Cluster = "404"
+	w.must(w.fleets.Set(ctx, "old", spec))
+	w.untilOf(ctx, "old", func(s temporal.Status) bool { return s.Failed == 1 })
+	if err := moveFleet(ctx, w.fleets, "old", "new"); err == nil || !strings.Contains(err.Error(), "tidb-0 has failed") {
+		t.Errorf("got %v, want an error about the failed member", err)
+	}
+	var notFound *serviceerror.NotFound
+	if err := restartFleet(ctx, w.fleets, "new"); !errors.As(err, &notFound) {
+		t.Errorf("restarting a fleet without a history returns %v, want NotFound", err)
+	}
 }
