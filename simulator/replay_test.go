@@ -145,3 +145,22 @@ func TestLaterFaultIsReplayedInOrder(t *testing.T) {
 		}
 	})
 }
+
+// Azure rejects an endpoint that AddEndpoint adds while another endpoint is being accepted. The failed
+// command is not saved, so it must not change the host name that the other endpoint gets.
+func TestStateLoadsAfterAddEndpointFails(t *testing.T) {
+	t.Parallel()
+	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Record: true})
+	sim.AddCluster(simulator.Cluster{})
+	subnet := sim.AddVirtualNetwork(simulator.VirtualNetwork{})
+	if _, err := sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: subnet, State: "Pending"}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := sim.AddEndpoint(simulator.Endpoint{Name: "billing", SubnetID: subnet, PrivateIPAddress: "10.0.0.4"}); err == nil {
+		t.Fatal("AddEndpoint accepted an IP address that is in use")
+	}
+	sim.Advance(time.Hour)
+	if _, err := loadText(saved(t, sim)); err != nil {
+		t.Error("Save succeeded, but its output cannot be loaded:", err)
+	}
+}

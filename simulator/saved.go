@@ -7,14 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/redact"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
 
@@ -63,17 +61,6 @@ type savedRequest struct {
 	Body                      string `json:",omitempty"`
 }
 
-// withoutSecrets returns a copy of the request that makes the same resources.
-func (q *savedRequest) withoutSecrets(published *kernel.Secrets) *savedRequest {
-	if q == nil {
-		return nil
-	}
-	clean := *q
-	clean.Query = redact.Query(q.Query)
-	clean.Body = redact.Body(world.CloudOf(q.Path), q.Path, q.Body, published)
-	return &clean
-}
-
 // Save writes what [Load] needs to rebuild the same world: clusters, networks,
 // endpoints, connections, keys, operations in progress, pending failures, and the time.
 // Injected faults, tokens and nonces are left out, so clients have to sign in again. Of the
@@ -103,32 +90,11 @@ func (s *Simulator) Save(w io.Writer) error {
 			return err
 		}
 	}
-	if out.removeSecrets(published) {
-		if _, err := rebuild(out, &Options{Clock: Manual(), JournalLimit: -1, RecordBytes: -1}); err != nil {
-			return errDependsOnSecret
-		}
+	original := out
+	if out.removeSecrets(published) && !sameOutcome(original, out) {
+		return errDependsOnSecret
 	}
 	return out.write(w)
-}
-
-var errDependsOnSecret = errors.New("simulator: save: the state could not be loaded again, because a deployment depends on a secret and secrets are not saved: " +
-	"create the state again, and compute names, references and conditions only from parameters that are not secure and whose names do not suggest a secret")
-
-// removeSecrets redacts the steps. It reports whether that changed a deployment, whose template may then
-// create other resources.
-func (out *saved) removeSecrets(published *kernel.Secrets) (deployment bool) {
-	out.Steps = slices.Clone(out.Steps)
-	for i := range out.Steps {
-		sent := out.Steps[i].Request
-		q := sent.withoutSecrets(published)
-		if q != nil && world.CloudOf(q.Path) == kernel.Azure && (q.Body != sent.Body || strings.Contains(q.Body, kernel.Redacted)) {
-			// An update that changed only a secret changes nothing when it is replayed.
-			out.Checksums.Versions = ""
-			deployment = deployment || strings.Contains(strings.ToLower(q.Path), "/microsoft.resources/deployments/")
-		}
-		out.Steps[i].Request = q
-	}
-	return deployment
 }
 
 // write writes the text step by step, because the whole text may be large.

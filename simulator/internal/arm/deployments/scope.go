@@ -1,6 +1,7 @@
 package deployments
 
 import (
+	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
@@ -196,6 +197,9 @@ type repeated struct {
 func (sc *scope) setVariables(variables *expression.Object) error {
 	for _, name := range variables.Names() {
 		v, _ := variables.Get(name)
+		if text, _ := v.(string); kernel.TellsSecret(name) && !strings.HasPrefix(text, "[") {
+			sc.learn(text)
+		}
 		loops, ok := v.([]any)
 		if !sc.SameName(name, "copy") || !ok {
 			sc.variables.raw[kernel.Lower(name)] = v

@@ -75,9 +75,11 @@ func (sc *scope) publish(body *expression.Object, shown, member string) {
 	if !strings.HasPrefix(body.Text(member), "[") {
 		return
 	}
-	for _, text := range sc.secrets {
-		if strings.Contains(shown, text) {
-			sc.state.Secrets.Publish(text)
+	for owner := sc; owner != nil; owner = owner.outer { // a module can receive a secret as a plain parameter
+		for _, text := range owner.secrets {
+			if strings.Contains(shown, text) {
+				sc.state.Secrets.Publish(text)
+			}
 		}
 	}
 }
