@@ -24,7 +24,7 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 	for _, e := range endpoints {
 		fix, state := e.findings[0], e.current.state()
 		for _, f := range e.findings {
-			command := m.command(f, e.disposable())
+			command := m.command(f, e)
 			rows = append(rows, []string{short[e.id], state, string(f.Kind), strings.Join(originsOf(f), ", ")})
 			view.Findings = append(view.Findings, viewFinding(f, state, command))
 			d.cells = append(d.cells, []string{f.EndpointID, state, string(f.Kind), strings.Join(originsOf(f), ","), command})
@@ -36,7 +36,7 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 			}
 		}
 		if state != stateActive { // no command can tell which working duplicate is in use
-			commands = append(commands, "  "+m.command(fix, e.disposable()))
+			commands = append(commands, "  "+m.command(fix, e))
 		}
 		if e.disposable() && !slices.Contains(d.names, e.id) {
 			d.names = append(d.names, e.id)

@@ -134,13 +134,15 @@ func (a *app) again() (flags []string) {
 
 // command returns the command line for one finding. The command deletes the endpoint only if it is
 // disposable.
-func (m mender) command(f endpoint.Finding, disposable bool) string {
-	disposable = disposable && len(f.SafeToDelete) > 0
+func (m mender) command(f endpoint.Finding, e auditedEndpoint) string {
+	disposable := e.disposable() && len(f.SafeToDelete) > 0
+	state := e.current.endpoint.ProvisioningState
+	exists := state != "" && state != privatelink.ProvisioningStateDeleting // otherwise connect would re-create it
 	if f.NodeGroup == (endpoint.NodeGroupID{}) && disposable {
 		return "az network private-endpoint delete --ids " + quoted(f.EndpointID)
 	}
 	verb := "inspect"
-	if f.Kind == endpoint.FindingKindNotRegistered && f.NodeGroup != (endpoint.NodeGroupID{}) {
+	if f.Kind == endpoint.FindingKindNotRegistered && f.NodeGroup != (endpoint.NodeGroupID{}) && exists {
 		verb = "connect"
 	} else if disposable {
 		verb = "disconnect"

@@ -372,3 +372,15 @@ func TestAuditSkipsAnotherTenantsSubscription(t *testing.T) {
 		}
 	})
 }
+
+// Somebody is deleting an unregistered endpoint while the audit runs. A connect command would create it again.
+func TestAuditDoesNotSuggestConnectingAnEndpointThatIsBeingDeleted(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		_, err := f.s.azure.BeginDeletePrivateEndpoint(t.Context(), f.onlyID(forgottenName), nil)
+		f.check(err)
+		findings := decoded[auditView](t, f.run("audit -o json")).Findings
+		if len(findings) != 1 || !strings.Contains(findings[0].Command, " inspect ") {
+			t.Errorf("got findings %+v, want one that suggests inspect", findings)
+		}
+	})
+}
