@@ -48,6 +48,8 @@ func (ids *endpointIDs) UnmarshalJSON(data []byte) error {
 
 // listen sets the handlers.
 func (e *entity) listen(ctx workflow.Context) error {
+	e.early = map[string]bool{}
+	defer func() { e.early = nil }()
 	return errors.Join(
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateSet, func(ctx workflow.Context, specs []endpoint.Spec, config Config) error {
 			e.set(specs, config)
@@ -59,17 +61,13 @@ func (e *entity) listen(ctx workflow.Context) error {
 			e.accept(change{Remove: ids})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(ctx workflow.Context, ids endpointIDs) error {
-			return cmp.Or(e.checkOrder(ctx), rejection(checkIDs(opRemove, ids)))
+			return cmp.Or(e.checkOrder(ctx, opRemove, ids), e.postponeRemoval(ctx), rejection(e.checkChange(opRemove, ids, change{Remove: ids})))
 		}, Description: "Disconnects and deletes endpoints."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdateRelease, func(ctx workflow.Context, ids endpointIDs) error {
 			e.accept(change{Release: ids})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(ctx workflow.Context, ids endpointIDs) error {
-			// A delay could let a pending removal begin, so accept a Release that can override no other call.
-			if err := e.checkOrder(ctx); err != nil && e.accepted > 0 {
-				return err
-			}
-			return rejection(e.checkRelease(ids))
+			return cmp.Or(e.checkOrder(ctx, opRelease, ids), rejection(e.checkRelease(ids)))
 		}, Description: "Stops managing endpoints and leaves them connected."}),
 		workflow.SetUpdateHandlerWithOptions(ctx, UpdatePause, func(ctx workflow.Context, pause *bool) error {
 			e.Paused = pause != nil && *pause // without it, histories of earlier releases go on
@@ -93,7 +91,7 @@ func (e *entity) listen(ctx workflow.Context) error {
 			e.accept(change{Look: ids, LookAll: len(ids) == 0})
 			return nil
 		}, workflow.UpdateHandlerOptions{Validator: func(_ workflow.Context, ids endpointIDs) error {
-			return rejection(checkIDs(opLookNow, ids))
+			return rejection(e.checkChange(opLookNow, ids, change{Look: ids}))
 		}, Description: "Checks the given endpoints now. An empty list checks all endpoints."}),
 		workflow.SetQueryHandlerWithOptions(ctx, QueryStatus, func() (Status, error) {
 			next := e.due()
@@ -132,6 +130,11 @@ func (e *entity) set(specs []endpoint.Spec, config Config) {
 	e.wanted = e.wanted.changed(config)
 	e.config = e.wanted.withDefaults()
 	e.accept(change{Set: withWholeIDs(specs)})
+	if e.early != nil {
+		for _, spec := range specs {
+			e.early[key(spec.ID())] = true
+		}
+	}
 }
 
 // checkSpecs is the validator of Set: specs that it refuses do not enter the history.
@@ -166,7 +169,7 @@ func checkIDs(op string, ids []EndpointID) error {
 // checkRelease is the validator of Release. It rejects an endpoint whose deletion may have begun,
 // because that endpoint would not stay connected.
 func (e *entity) checkRelease(ids []EndpointID) error {
-	if err := checkIDs(opRelease, ids); err != nil {
+	if err := e.checkChange(opRelease, ids, change{Release: ids}); err != nil {
 		return err
 	}
 	fleet, err := e.Fleet.unpack()

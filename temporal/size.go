@@ -50,25 +50,46 @@ func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
 		return tooLarge("set specs", fmt.Sprintf("the fleet would have %d endpoints", len(known)),
 			fmt.Sprintf("use another API key for the endpoints that exceed the limit of %d", maxMembers))
 	}
-	size := len(e.Fleet) + states*stateSize
-	for _, all := range []changes{e.taken, e.Changes.with(change{Set: specs})} {
-		if len(all) == 0 {
-			continue
-		}
-		p, err := pack([]change(all))
-		if err != nil {
-			return err
-		}
-		size += len(p)
-	}
-	if size = base64.StdEncoding.EncodedLen(size); size <= maxPayload-spare {
-		return nil
+	size, err := e.sizeWith(change{Set: specs}, states)
+	if err != nil || size <= maxPayload-spare {
+		return err
 	}
 	remedy := "use another API key for some of the endpoints, or shorten their tags"
 	if pending := e.taken.pending() + e.Changes.pending(); pending > 0 {
 		remedy += fmt.Sprintf("; the specs may also fit after the %d pending changes are applied", pending)
 	}
 	return tooLarge("set specs", fmt.Sprintf("with these %d specs, the %d endpoints of the fleet would need %s after compression", len(specs), len(known), megabytes(size)), remedy)
+}
+
+// checkChange returns an error if the IDs of a change are incomplete, or would make the input of the next
+// step too large. The change may use half of the spare room, so that a full fleet can shrink.
+func (e *entity) checkChange(op string, ids []EndpointID, one change) error {
+	if err := checkIDs(op, ids); err != nil || len(ids) == 0 {
+		return err
+	}
+	size, err := e.sizeWith(one, 0)
+	if err != nil || size <= maxPayload-spare/2 {
+		return err
+	}
+	return tooLarge(op, fmt.Sprintf("with these %d IDs, the fleet and its pending changes would need %s after compression", len(ids), megabytes(size)),
+		"pass fewer IDs per call, and wait between the calls until no changes are pending")
+}
+
+// sizeWith returns the encoded size of the fleet and its changes, with one more change and with room for the
+// states of new members.
+func (e *entity) sizeWith(one change, states int) (int, error) {
+	size := len(e.Fleet) + states*stateSize
+	for _, all := range []changes{e.taken, e.Changes.with(one)} {
+		if len(all) == 0 {
+			continue
+		}
+		p, err := pack([]change(all))
+		if err != nil {
+			return 0, err
+		}
+		size += len(p)
+	}
+	return base64.StdEncoding.EncodedLen(size), nil
 }
 
 func tooLarge(op, found, remedy string) error {

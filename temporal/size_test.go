@@ -93,3 +93,23 @@ func TestMembersFitIntoAReply(t *testing.T) {
 		t.Errorf("%d members, want %d", seen, len(refused))
 	}
 }
+
+// A fleet that has no room for another Set accepts small batches of IDs, as long as the next step's input fits.
+func TestFullFleetAcceptsOnlyTheIDsThatFit(t *testing.T) {
+	t.Parallel()
+	e := entity{State: State{Fleet: make(packed, (maxPayload-spare)/4*3)}}
+	r, batches := rand.New(rand.NewPCG(1, 2)), 0
+	for ; batches < 30; batches++ {
+		var ids []EndpointID
+		for range 200 {
+			ids = append(ids, spec(fmt.Sprintf("%x%x%x", r.Uint64(), r.Uint64(), r.Uint64())).EndpointID)
+		}
+		if errors.Is(e.checkChange(opRemove, ids, change{Remove: ids}), endpoint.ErrInvalidArgument) {
+			break
+		}
+		e.accept(change{Remove: ids})
+	}
+	if data, err := json.Marshal(stepInput{Fleet: e.Fleet, Changes: e.Changes}); err != nil || batches == 0 || len(data) > maxPayload {
+		t.Errorf("%d batches were accepted, and the input has %d bytes, %v", batches, len(data), err)
+	}
+}

@@ -80,7 +80,6 @@ func Workflow(ctx workflow.Context, input Input) error {
 	if err := e.listen(ctx); err != nil {
 		return err
 	}
-	e.listening = true
 	for {
 		if err := e.sleep(ctx); err != nil {
 			return err
@@ -112,8 +111,9 @@ type entity struct {
 	// accepted counts the changes of this run. len(Changes) does not grow when a change
 	// supersedes another.
 	accepted int
-	// listening means that all handlers are set, so Updates are delivered in the order of their arrival.
-	listening bool
+	// early contains the keys of the endpoints that were set while the handlers were being registered.
+	// It is nil at any other time.
+	early map[string]bool
 }
 
 func newEntity(input Input) *entity {
