@@ -52,10 +52,10 @@ func (g goal) doubtful(now situation, action Action, err error) bool {
 	case g.unseen && (action == ActionDeleteEndpoint || action == ActionAccept || action == ActionNone && now.endpoint.ConnectionStatus == privatelink.ConnectionStatusApproved):
 		return true
 	case action == ActionCreateEndpoint:
-		// TiDB Cloud may have seen an endpoint that Azure's reads do not show yet. An Approved endpoint
-		// may work although one list omits it.
-		e := now.endpoint
-		return e.ProvisioningState == "" && e.Connection != Connection{} || e.ConnectionStatus == privatelink.ConnectionStatusApproved
+		// A creation overwrites an endpoint that Azure's reads miss, so confirm that it is gone if TiDB
+		// Cloud or an earlier read has shown it. An Approved endpoint may work although one list omits it.
+		e, vanished := now.endpoint, now.Shown && !now.Begun.remove && !now.Deleted.remove
+		return e.ProvisioningState == "" && (e.Connection != Connection{} || vanished) || e.ConnectionStatus == privatelink.ConnectionStatusApproved
 	case action == ActionAccept:
 		// An Approved connection is a registered one. A list may lack it once. A stale read may
 		// still show the IP address of the deleted endpoint.

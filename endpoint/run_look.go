@@ -181,20 +181,7 @@ func (r *run) lookAfter(ctx context.Context, action Action) error {
 	if r.failure != nil {
 		return r.failure
 	}
-	if err == nil && r.skippedPreflight(action) {
-		err = r.look(ctx)
-	}
 	return r.tolerate(ctx, err)
-}
-
-// skippedPreflight reports whether the run has just waited out somebody else's deletion and is about to
-// create the endpoint. The preflight is incomplete while either cloud is deleting it.
-func (r *run) skippedPreflight(awaited Action) bool {
-	if !r.goal.preflight || r.Begun != (tried{}) || awaited != ActionWaitForEndpoint && awaited != ActionWaitForUnregistration {
-		return false
-	}
-	e := r.endpoint.Snapshot()
-	return e.ProvisioningState == "" && e.Connection.Status.Acceptable()
 }
 
 // lookFor reads what an action waits for.
@@ -328,6 +315,9 @@ func (r *run) pollRegistration(ctx context.Context, waiting Status, report func(
 	connection := r.endpoint.Snapshot().Connection
 	if report(connection); connection.Status == waiting {
 		return nil
+	}
+	if waiting == StatusDeleting && r.goal.preflight && r.Begun == (tried{}) {
+		return r.look(ctx) // the preflight could not check the API key during somebody else's deletion
 	}
 	if err := r.refreshAzure(ctx); err != nil {
 		return err

@@ -50,8 +50,10 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 		id := spec.ID()
 		group, listed := groups[groupOf(id)]
 		if !listed {
-			group.endpoints = inventory{}
-			group.err = group.endpoints.addAll(ctx, f.Azure, groupOf(id))
+			group.endpoints, group.err = rereadIfNotFound(func() (inventory, error) {
+				found := inventory{}
+				return found, found.addAll(ctx, f.Azure, groupOf(id))
+			})
 			groups[groupOf(id)] = group
 		}
 		err := group.err

@@ -108,10 +108,10 @@ func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 				return response, err
 			}
 			until = time.Now().Add(90 * time.Second)
-			go func() {
+			time.AfterFunc(15*time.Second, func() { // the deletion has finished by then
 				_, err := w.process().Connect(t.Context(), w.Spec, nil)
 				done <- err
-			}()
+			})
 			time.Sleep(50 * time.Second)
 			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
 			check(t, err)
@@ -339,10 +339,10 @@ func TestRetriedDeletionOfADisconnectedEndpointSparesTheNewEndpoint(t *testing.T
 				return response, err
 			}
 			until = time.Now().Add(90 * time.Second)
-			go func() {
+			time.AfterFunc(15*time.Second, func() { // the deletion has finished by then
 				_, err := w.process().Connect(t.Context(), w.Spec, nil)
 				done <- err
-			}()
+			})
 			time.Sleep(50 * time.Second)
 			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
 			check(t, err)
