@@ -3,6 +3,7 @@ package main
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -152,6 +153,33 @@ func TestDisconnectByNameWithoutASubscriptionKeepsAWorkingNamesake(t *testing.T)
 				warnings, err := user.disconnect(names{}, "orders")
 				if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) {
 					t.Errorf("the command deleted the other team's working endpoint; warnings: %q", append(printed, warnings...))
+				}
+			})
+		})
+	}
+}
+
+// A profile's subnet limits a name to the subnet's resource group. The user has saved the ID of the virtual
+// network by mistake, which "config set" accepts. That must not extend a deletion to every resource group.
+func TestInvalidProfileSubnetDoesNotWidenADeletion(t *testing.T) {
+	for _, subnet := range []string{"valid", "invalid"} {
+		t.Run(subnet, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				f.sim.AddResourceGroup("billing", "eastus2")
+				theirs := f.connect(names{resourceGroup: "billing"}, "orders")
+				time.Sleep(time.Hour)
+
+				user := f.another()
+				user.s.defaults.resourceGroup = ""
+				if subnet == "invalid" {
+					user.s.defaults.subnet, _, _ = strings.Cut(user.s.defaults.subnet, "/subnets/")
+				}
+				var early []string
+				user.s.warn = func(text string) { early = append(early, text) }
+				warnings, err := user.disconnect(names{}, "orders")
+				f.refusal(err)
+				if len(f.inAzure("orders")) == 0 {
+					t.Errorf("the command deleted %s; error: %v, warnings: %q", theirs, err, append(early, warnings...))
 				}
 			})
 		})

@@ -92,6 +92,10 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	if err := validatePartial(id); err != nil {
 		return d, usage("ENDPOINT", err)
 	}
+	if subnet := s.defaults.subnet; subnet != "" && !shortSubnet(subnet) && id.ResourceGroupName == "" {
+		// A valid ID would have limited the deletion to one resource group.
+		return d, misused("your profile's subnet %q is not a valid subnet ID, so it selects no resource group for %s; correct it with 'config set subnet', or pass --subnet or the endpoint's resource ID", subnet, id.Name)
+	}
 	found := s.namesakes(ctx, d.spec.NodeGroup, id)
 	var candidates []string
 	if errors.Is(found.tidbErr, endpoint.ErrNotFound) {

@@ -145,22 +145,26 @@ func (r *fleetRun) checkEmptyFields(pruned map[string][]prune.Target) error {
 	return usage("--file "+r.options.file, problems.usageError())
 }
 
-// checkEmptyClusters rejects an entry with an empty field if --delete finds the entry's name outside the
-// default cluster. An unset template variable has then selected the endpoints of the wrong cluster.
-func (r *fleetRun) checkEmptyClusters(specs []endpoint.Spec) error {
+// checkDefaultCluster rejects an entry without a cluster if --delete finds the entry's name outside the default
+// cluster. A missing flag or an unset template variable may have selected the endpoints of the wrong cluster.
+func (r *fleetRun) checkDefaultCluster(specs []endpoint.Spec) error {
 	if !r.options.delete || r.deletions.Deletions() == 0 {
 		return nil
 	}
-	elsewhere := map[string]bool{}
+	elsewhere, clusterOf := map[string]bool{}, map[string]string{}
 	for _, target := range r.deletions.Targets {
-		if errors.Is(target.Err, prune.ErrOtherCluster) {
-			elsewhere[strings.ToLower(target.Spec.EndpointID.Name)] = true
+		if id := target.Spec.EndpointID; errors.Is(target.Err, prune.ErrOtherCluster) {
+			elsewhere[strings.ToLower(id.Name)], clusterOf[strings.ToLower(id.String())] = true, target.Spec.NodeGroup.Cluster
 		}
 	}
 	var problems entryProblems
 	for i, spec := range specs {
-		if elsewhere[strings.ToLower(spec.EndpointID.Name)] && r.stated(i).cluster == "" {
+		switch actual := clusterOf[strings.ToLower(spec.EndpointID.String())]; {
+		case !elsewhere[strings.ToLower(spec.EndpointID.Name)] || r.stated(i).cluster != "":
+		case r.file.emptyFields[i] != nil:
 			problems.add(r.file.where(i), r.file.emptyFields[i])
+		case actual != "":
+			problems.add(r.file.where(i), misused("this endpoint belongs to cluster %s, but --delete would delete the endpoints of your default cluster %s, so nothing was changed; select a cluster with --cluster", actual, spec.NodeGroup.Cluster))
 		}
 	}
 	return usage("--file "+r.options.file, problems.usageError())

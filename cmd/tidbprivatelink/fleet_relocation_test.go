@@ -346,3 +346,17 @@ func TestProfileDoesNotDuplicateAFleetsEndpointAfterABriefNotFound(t *testing.T)
 		})
 	}
 }
+
+// Two environments share a fleet name. The user deletes one of them, but forgets --cluster.
+func TestFleetDeletionRejectsTheWrongDefaultCluster(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("production"))
+		f.another().applyWithoutPruning(shop("staging\n  cluster: '" + f.sim.AddCluster(simulator.Cluster{}).ClusterID + "'"))
+		file, err := parseFleet(strings.NewReader(shop("staging")))
+		f.check(err)
+		_, err = (&app{}).newFleetRun(t.Context(), f.another().s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
+		if err == nil || !strings.Contains(err.Error(), "your default cluster") {
+			t.Errorf("got %v, want an error about the default cluster", err)
+		}
+	})
+}

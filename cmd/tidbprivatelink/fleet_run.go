@@ -73,7 +73,7 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 		}
 	}
 	pruned := r.prunedByName()
-	if err := cmp.Or(r.checkEmptyFields(pruned), r.checkEmptyClusters(specs)); err != nil {
+	if err := cmp.Or(r.checkEmptyFields(pruned), r.checkDefaultCluster(specs)); err != nil {
 		return nil, err
 	}
 	return r, r.checkPrunedRelocation(pruned)
