@@ -1,7 +1,9 @@
 package main
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -50,5 +52,14 @@ func TestQuoted(t *testing.T) {
 	}
 	if got := quoted("=ls"); got != "'=ls'" {
 		t.Errorf("=ls is quoted as %s, in which zsh reads the path of ls", got)
+	}
+}
+
+func TestCompletionCreatesNoStateFile(t *testing.T) {
+	t.Parallel()
+	directory := t.TempDir()
+	r := invoke(t, nil, "", "__complete", "--simulator="+filepath.Join(directory, "state.json"), "status", "con")
+	if files, err := os.ReadDir(directory); err != nil || len(files) > 0 || !strings.Contains(r.out, "connected") {
+		t.Errorf("got %+v and the files %v, %v; want a suggestion and no file", r, files, err)
 	}
 }

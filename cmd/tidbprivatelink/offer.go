@@ -26,6 +26,7 @@ func (a *app) offer(find func(ctx context.Context, s *session) []string) cobra.C
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		a.asks, a.quiet, a.debug, a.log = false, true, false, io.Discard
+		a.simulator.readOnly = true // a new state file would override a later --scenario
 		ctx, cancel := context.WithTimeout(c.Context(), offerTime)
 		defer cancel()
 		s, err := a.open(ctx, func(defaults) error { return nil })

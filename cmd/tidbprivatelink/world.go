@@ -28,6 +28,8 @@ const newWorld = "true"
 type simulatorFlag struct {
 	on   bool
 	file string // "" for a world that ends with the command
+	// readOnly means that the state is not saved to the file.
+	readOnly bool
 }
 
 func (f *simulatorFlag) String() string { return f.file }
@@ -99,7 +101,14 @@ func (a *app) worldOf(ctx context.Context, file *statefile.File) (*session, erro
 			return nil, err
 		}
 	}
-	return a.connectTo(worldParts(sim, a.clock, file, subnet))
+	p := worldParts(sim, a.clock, file, subnet)
+	if a.simulator.readOnly {
+		p.session.close = func() error {
+			file.Close()
+			return nil
+		}
+	}
+	return a.connectTo(p)
 }
 
 // load returns the world that a file holds; nil if there is none.
