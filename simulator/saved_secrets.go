@@ -54,7 +54,7 @@ func sameOutcome(original, redacted saved) bool {
 		}
 		s.state.RewindIDs() // both replays share this position, and IDs that nobody has seen may differ
 		s.settle(state.Now.Add(longestDeployment))
-		outcomes[i] = s.state.Checksums().Resources
+		outcomes[i] = s.state.Outcome()
 	}
 	return outcomes[0] == outcomes[1]
 }

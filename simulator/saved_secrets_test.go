@@ -126,3 +126,41 @@ func TestStateIsSavedAfterASecretIsRotatedDuringAnAcceptance(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// moduleWithLoop returns a template that passes a module the equivalent of the Bicep parameter
+// "names: [for app in apps: 'pe-${app}']". It contains no secret.
+func moduleWithLoop(resource string) string {
+	return `"variables":{"apps":["orders"]},"resources":[{"type":"Microsoft.Resources/deployments","apiVersion":"2022-09-01","name":"module",
+		"properties":{"mode":"Incremental","expressionEvaluationOptions":{"scope":"inner"},
+		"parameters":{"names":{"copy":[{"name":"value","count":"[length(variables('apps'))]","input":"[format('pe-{0}', variables('apps')[copyIndex('value')])]"}]}},
+		"template":{"parameters":{"names":{"type":"array"}},"resources":[` + resource + `]}}}]`
+}
+
+func TestStateIsSavedAfterALoopIsPassedToAModule(t *testing.T) {
+	t.Parallel()
+	d := newDeployer(t)
+	d.begin("", moduleWithLoop(d.endpoint("[parameters('names')[0]]", "")))
+	d.wantRestored(t, "pe-orders")
+}
+
+// REDACTED is not a valid principal, so the role assignment would be missing after Load.
+func TestSaveRejectsARoleAssignmentWithASecurePrincipal(t *testing.T) {
+	t.Parallel()
+	const name, reader = "11111111-1111-4111-8111-111111111111", "acdd72a7-3385-48ef-bd42-f606fba81ae7"
+	d := newDeployer(t)
+	d.begin(`"principalId":{"value":"22222222-2222-4222-8222-222222222222"}`, `"parameters":{"principalId":{"type":"securestring"}},"resources":[
+		{"type":"Microsoft.Authorization/roleAssignments","apiVersion":"2022-04-01","name":"`+name+`","properties":{"principalType":"ServicePrincipal",
+		"principalId":"[parameters('principalId')]","roleDefinitionId":"[subscriptionResourceId('Microsoft.Authorization/roleDefinitions', '`+reader+`')]"}}]`)
+	if d.sim.Save(new(strings.Builder)) == nil {
+		t.Error("Save succeeded, want an error")
+	}
+}
+
+func TestSecretInALoopForAModuleIsNotSaved(t *testing.T) {
+	t.Parallel()
+	d := newDeployer(t)
+	d.begin("", strings.NewReplacer(`"names"`, `"password"`, "[format('pe-{0}', variables('apps')[copyIndex('value')])]", "k3x7q2").Replace(moduleWithLoop(d.endpoint("orders", ""))))
+	if d.wantRestored(t, "orders"); strings.Contains(saved(t, d.sim), "k3x7q2") {
+		t.Error("the state contains the secret")
+	}
+}

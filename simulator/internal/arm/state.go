@@ -31,6 +31,8 @@ type State struct {
 
 	// Latest is the operation that started last. A deployment uses it to follow its requests.
 	Latest *Operation
+	// FailedDeployments counts the deployments that could not create all of their resources.
+	FailedDeployments int
 
 	routeNames map[[2]string]string // by method and type, for the journal
 	shown      rendering            // the latest, for clients that poll a resource

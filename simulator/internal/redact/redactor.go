@@ -124,6 +124,9 @@ func (r *redactor) given(template, values node, expressions bool) {
 		switch {
 		case i >= 0 && value.to > 0:
 			r.declared(template, declared[i], value, expressions)
+		case i >= 0 && expressions && len(m.member("copy").items) == 1: // a loop builds the array
+			input := m.member("copy").items[0].member("input")
+			r.declared(template, declared[i], node{from: input.from, to: input.to, items: []node{input}}, expressions)
 		case m.member("reference").to == 0: // which says where the secret is
 			r.hide(m.node, expressions, length{})
 		}

@@ -51,6 +51,12 @@ func (s *State) Checksums() Checksums {
 	return Checksums{checksum(resources), checksum(versions)}
 }
 
+// Outcome summarizes what the deployments have achieved, to compare two replays. Unlike the checksums, it
+// notices a role assignment or a lock that a deployment failed to create.
+func (s *State) Outcome() string {
+	return fmt.Sprintln(s.Checksums().Resources, s.arm.FailedDeployments)
+}
+
 func checksum(lines []string) string {
 	slices.Sort(lines)
 	sum := sha256.Sum256([]byte(strings.Join(lines, "")))

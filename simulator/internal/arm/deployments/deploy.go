@@ -70,6 +70,8 @@ func (d *deployment) end(s *arm.State, at time.Time) {
 	if d.err == nil {
 		d.outputs, d.err = d.template.evaluateOutputs()
 		d.evaluated(at)
+	} else {
+		s.FailedDeployments++
 	}
 	if d.err != nil {
 		d.err = hide(s, d.err)
