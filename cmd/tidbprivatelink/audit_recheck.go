@@ -49,12 +49,13 @@ func sameRegistration(a, b endpoint.Connection) bool {
 }
 
 // auditedEndpoints groups sorted findings by endpoint, and reads each endpoint's state in both clouds
-// as "status" does.
+// as "status" does. If an endpoint has been accepted since the audit, it withdraws the verdict in findings.
 func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Finding) (all []auditedEndpoint) {
 	var listed []endpoint.Connection
 	var services []endpoint.ServiceSnapshot
 	index, groups := map[string]int{}, map[endpoint.NodeGroupID]nodeGroupListing{}
-	for _, f := range findings {
+	endpointOf := make([]int, len(findings))
+	for i, f := range findings {
 		if _, read := groups[f.NodeGroup]; !read && f.NodeGroup != (endpoint.NodeGroupID{}) {
 			groups[f.NodeGroup] = s.listNodeGroup(ctx, f.NodeGroup)
 			services = append(services, groups[f.NodeGroup].service)
@@ -64,11 +65,18 @@ func (s *session) auditedEndpoints(ctx context.Context, findings []endpoint.Find
 			index[key] = len(all)
 			all, listed = append(all, auditedEndpoint{id: f.EndpointID}), append(listed, groups[f.NodeGroup].registration(f))
 		}
-		all[index[key]].findings = append(all[index[key]].findings, f)
+		endpointOf[i] = index[key]
 	}
 	for i, e := range s.survey(ctx, listed, services...) {
 		e.err = cmp.Or(groups[listed[i].NodeGroup].err, e.err)
 		all[i].current = e
+	}
+	for i := range findings {
+		f, e := &findings[i], &all[endpointOf[i]]
+		if state := e.current.state(); len(f.SafeToDelete) > 0 && (state == stateActive || state == endpoint.StatusPending.String()) {
+			f.SafeToDelete, f.Advice, f.Remedy = nil, "", "run the audit again, because the endpoint is now "+state
+		}
+		e.findings = append(e.findings, *f)
 	}
 	return all
 }

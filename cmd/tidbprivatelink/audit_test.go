@@ -384,3 +384,16 @@ func TestAuditDoesNotSuggestConnectingAnEndpointThatIsBeingDeleted(t *testing.T)
 		}
 	})
 }
+
+// Somebody connects an endpoint after the audit has read it, and before the command's last read. The
+// output then shows the endpoint as Active, so it must not also mark the endpoint safe to delete.
+func TestAuditDoesNotMarkAnEndpointSafeToDeleteThatItShowsAsActive(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		d := f.auditReport(func() { f.another().connect(names{}, forgottenName) })
+		for _, finding := range d.data.(auditView).Findings {
+			if finding.State == stateActive && len(finding.SafeToDelete) > 0 {
+				t.Errorf("the %s finding has the state Active, but safeToDelete is %q", finding.Kind, finding.SafeToDelete)
+			}
+		}
+	})
+}

@@ -15,10 +15,13 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
+const remedySelectGroup = `to select a group, set "resourceGroup" in the file or pass --resource-group`
+
 // checkRelocation rejects entries that the profile's resource group would move out of their subnet's
 // group. Applying them would create each endpoint again, and pruning would delete the original.
 func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) error {
 	var problems entryProblems
+	var duplicates []string
 	groups, unchecked := groupListings{}, map[string][]string{}
 	for i, spec := range specs {
 		group := spec.SubnetID.ResourceGroupName
@@ -37,11 +40,16 @@ func (r *fleetRun) checkRelocation(ctx context.Context, specs []endpoint.Spec) e
 		if ownertag.Owns(r.file.Name, existing.Tags) {
 			problems.add(r.file.where(i), misused(`the fleet owns this endpoint in resource group %s, but your profile selects resource group %s, so nothing was changed; to keep the endpoint, set "resourceGroup: %[1]s" in the entry or in "defaults"`,
 				group, spec.EndpointID.ResourceGroupName))
+		} else if existing.SubnetID.Equal(spec.SubnetID) {
+			duplicates = append(duplicates, id.Name)
 		}
+	}
+	if len(duplicates) > 0 {
+		r.warn(duplicates, "the subnet's resource group already has an endpoint with this name and subnet, so the endpoint in your profile's resource group may be a duplicate", remedySelectGroup)
 	}
 	for _, group := range slices.Sorted(maps.Keys(unchecked)) {
 		r.warn(unchecked[group], fmt.Sprintf("could not check whether the fleet already owns such an endpoint in the subnet's resource group %s, because Azure denied the read or did not find the group, so the endpoint in your profile's resource group may be a duplicate", group),
-			`to select a group, set "resourceGroup" in the file or pass --resource-group`)
+			remedySelectGroup)
 	}
 	return problems.usageError()
 }
@@ -55,7 +63,7 @@ func (r *fleetRun) warnOfIgnoredGroup(specs []endpoint.Spec) {
 		}
 	}
 	if len(ignoring) > 0 {
-		r.warn(ignoring, ignoredGroup(r.session.defaults), `to select a group, set "resourceGroup" in the file or pass --resource-group`)
+		r.warn(ignoring, ignoredGroup(r.session.defaults), remedySelectGroup)
 	}
 }
 
@@ -145,26 +153,31 @@ func (r *fleetRun) checkEmptyFields(pruned map[string][]prune.Target) error {
 	return usage("--file "+r.options.file, problems.usageError())
 }
 
-// checkDefaultCluster rejects an entry without a cluster if --delete finds the entry's name outside the default
-// cluster. A missing flag or an unset template variable may have selected the endpoints of the wrong cluster.
+// checkDefaultCluster rejects an entry without a cluster if --delete may have selected another environment's
+// endpoints, because a flag is missing or a template variable is unset.
 func (r *fleetRun) checkDefaultCluster(specs []endpoint.Spec) error {
 	if !r.options.delete || r.deletions.Deletions() == 0 {
 		return nil
 	}
-	elsewhere, clusterOf := map[string]bool{}, map[string]string{}
+	// These contain IDs in lower case, and elsewhere also contains names.
+	selected, elsewhere := map[string]bool{}, map[string]bool{}
 	for _, target := range r.deletions.Targets {
-		if id := target.Spec.EndpointID; errors.Is(target.Err, prune.ErrOtherCluster) {
-			elsewhere[strings.ToLower(id.Name)], clusterOf[strings.ToLower(id.String())] = true, target.Spec.NodeGroup.Cluster
+		if id := strings.ToLower(target.Spec.EndpointID.String()); errors.Is(target.Err, prune.ErrOtherCluster) {
+			elsewhere[id], elsewhere[lastSegment(id)] = true, true
+		} else {
+			selected[id] = true
 		}
 	}
+	selectsListed := slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return selected[strings.ToLower(spec.EndpointID.String())] })
+	unrelated := !selectsListed && !r.options.allClusters && len(elsewhere)+len(r.deletions.Adopted) > 0
 	var problems entryProblems
 	for i, spec := range specs {
-		switch actual := clusterOf[strings.ToLower(spec.EndpointID.String())]; {
-		case !elsewhere[strings.ToLower(spec.EndpointID.Name)] || r.stated(i).cluster != "":
-		case r.file.emptyFields[i] != nil:
+		switch id := strings.ToLower(spec.EndpointID.String()); {
+		case r.stated(i).cluster != "":
+		case elsewhere[lastSegment(id)] && r.file.emptyFields[i] != nil:
 			problems.add(r.file.where(i), r.file.emptyFields[i])
-		case actual != "":
-			problems.add(r.file.where(i), misused("this endpoint belongs to cluster %s, but --delete would delete the endpoints of your default cluster %s, so nothing was changed; select a cluster with --cluster", actual, spec.NodeGroup.Cluster))
+		case elsewhere[id], unrelated:
+			problems.add(r.file.where(i), misused("--delete would keep this endpoint and delete other endpoints of your default cluster %s, which may be the wrong cluster, so nothing was changed; select a cluster with --cluster", spec.NodeGroup.Cluster))
 		}
 	}
 	return usage("--file "+r.options.file, problems.usageError())

@@ -360,3 +360,63 @@ func TestFleetDeletionRejectsTheWrongDefaultCluster(t *testing.T) {
 		}
 	})
 }
+
+func TestFleetWarnsIfTheProfileWouldDuplicateAnAdoptedEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.connect(names{}, "orders")
+		f.sim.AddResourceGroup("mine", "eastus2")
+		user := f.another()
+		user.s.defaults.resourceGroup = "mine"
+		if warnings := user.applyWithoutPruning(shop("orders")); len(warnings) != 1 || !strings.Contains(warnings[0], "may be a duplicate") {
+			t.Errorf("got warnings %q, want one about a duplicate", warnings)
+		}
+	})
+}
+
+// deleteUnlessRefused runs fleet --delete --yes, and accepts a usage error.
+func (f *fixture) deleteUnlessRefused(text string) {
+	f.t.Helper()
+	file, err := parseFleet(strings.NewReader(text))
+	f.check(err)
+	r, err := (&app{}).newFleetRun(f.t.Context(), f.s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
+	if exitOf(err) == exitUsage {
+		return
+	}
+	f.check(err)
+	f.check(r.checkLimit())
+	d, err := r.apply(f.t.Context())
+	f.t.Logf("result %q, warnings %q, error %v", d.rows[1:], d.warnings, err)
+}
+
+// Two environments share a fleet name. The staging profile sets a cluster and a resource group. The user
+// deletes staging, but forgets --profile. The command must keep the endpoint of the default cluster.
+func TestFleetDeletionWithoutItsProfileKeepsTheDefaultClustersEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("production"))
+		f.sim.AddResourceGroup("staging", "eastus2")
+		staging := f.another()
+		staging.s.defaults.cluster, staging.s.defaults.resourceGroup = f.sim.AddCluster(simulator.Cluster{}).ClusterID, "staging"
+		staging.applyWithoutPruning(shop("staging"))
+		time.Sleep(time.Hour)
+
+		f.another().deleteUnlessRefused(shop("staging"))
+		if len(f.inAzure("production")) == 0 {
+			t.Error("deleting the staging fleet deleted the working production endpoint")
+		}
+	})
+}
+
+// Two environments share a fleet name, and staging has adopted its endpoint. The user deletes staging,
+// but forgets --cluster. The entry's endpoint belongs to another cluster, so nothing may be deleted.
+func TestFleetDeletionRejectsTheWrongDefaultClusterOfAnAdoptedEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("production"))
+		f.another().connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "staging")
+		time.Sleep(time.Hour)
+
+		f.another().deleteUnlessRefused(shop("staging"))
+		if len(f.inAzure("production")) == 0 {
+			t.Error("deleting the staging fleet deleted the working production endpoint")
+		}
+	})
+}
