@@ -200,6 +200,6 @@ func (e *entity) checkRelease(ids []EndpointID) error {
 func notReleased(id EndpointID, found string) error {
 	return &endpoint.Error{
 		Op: "release endpoint", Resource: id.String(), Found: found,
-		Remedy: "wait until a step has finished and Members reports the endpoint as ready or failed, or its removal has ended, then call Release again", Err: endpoint.ErrInvalidArgument,
+		Remedy: "if a removal is pending, call Set with the endpoint's spec to cancel it. Wait until a step has finished and Members reports the endpoint as ready or failed, then call Release again", Err: endpoint.ErrInvalidArgument,
 	}
 }

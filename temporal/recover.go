@@ -120,12 +120,16 @@ func (c *Client) queryStateOf(ctx context.Context, key, runID string, decodeErr 
 	return newEntity(Input{Config: status.Config, State: &state}), nil
 }
 
+// errPlaceholder reports JSON that decodes without an error, but is not what the workflow saw.
+var errPlaceholder = errors.New("a payload has no fleet, so a codec may have replaced it with a reference")
+
 // historyReader rebuilds the state of a run from its events. It does not run the workflow, so it
 // works for a run of any version.
 type historyReader struct {
 	converter converter.DataConverter
 	e         *entity
 	hasState  bool
+	noInput   bool  // the decoded input has neither a key nor a state
 	step      int64 // the ID of the event that scheduled the last step
 	// admitted are Updates that a workflow reset has copied and the new run has not accepted yet.
 	admitted []*updatepb.Request
@@ -162,6 +166,9 @@ func (r *historyReader) read(event *historypb.HistoryEvent) error {
 		if err := r.converter.FromPayloads(completed.GetResult(), &out); err != nil {
 			return err
 		}
+		if len(out.Fleet) == 0 {
+			return errPlaceholder
+		}
 		r.e.finish(out, event.GetEventTime().AsTime())
 		r.e.running = false
 	case event.GetActivityTaskCanceledEventAttributes().GetScheduledEventId(),
@@ -187,7 +194,7 @@ func (r *historyReader) start(payloads *commonpb.Payloads) error {
 		input = Input{}
 	}
 	r.e, r.hasState = newEntity(input), input.State != nil
-	r.e.version = currentVersion
+	r.e.version, r.noInput = currentVersion, !r.hasState && input.Config.Key == ""
 	return nil
 }
 
@@ -225,6 +232,9 @@ func (r *historyReader) result() (*entity, error) {
 		if err := r.update(request.GetInput()); err != nil {
 			return nil, err
 		}
+	}
+	if r.noInput && (r.hasState || r.step != 0) { // a run without a key fails at once
+		return nil, errPlaceholder
 	}
 	if !r.hasState {
 		return nil, nil

@@ -1,0 +1,87 @@
+package servertest
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	commonpb "go.temporal.io/api/common/v1"
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/converter"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/temporal"
+)
+
+// largePayload is larger than a Set of one spec, and smaller than the result of a step.
+const largePayload = 1000
+
+// blobStore is a payload codec that replaces large payloads with JSON references.
+type blobStore struct{ blobs sync.Map }
+
+func (s *blobStore) put(payload *commonpb.Payload) map[string]string {
+	name := rand.Text()
+	s.blobs.Store(name, &commonpb.Payload{Metadata: payload.GetMetadata(), Data: payload.GetData()})
+	return map[string]string{"blob": name}
+}
+
+func (s *blobStore) get(reference map[string]string) *commonpb.Payload {
+	payload, _ := s.blobs.Load(reference["blob"])
+	return payload.(*commonpb.Payload)
+}
+
+func (s *blobStore) Encode(payloads []*commonpb.Payload) (_ []*commonpb.Payload, err error) {
+	payloads = slices.Clone(payloads)
+	for i, payload := range payloads {
+		if len(payload.GetData()) > largePayload {
+			if payloads[i], err = converter.GetDefaultDataConverter().ToPayload(s.put(payload)); err != nil {
+				return nil, err
+			}
+			payloads[i].Metadata["stored"] = []byte("yes")
+		}
+	}
+	return payloads, nil
+}
+
+func (s *blobStore) Decode(payloads []*commonpb.Payload) ([]*commonpb.Payload, error) {
+	payloads = slices.Clone(payloads)
+	for i, payload := range payloads {
+		if payload.GetMetadata()["stored"] != nil {
+			var reference map[string]string
+			if err := converter.GetDefaultDataConverter().FromPayload(payload, &reference); err != nil {
+				return nil, err
+			}
+			payloads[i] = s.get(reference)
+		}
+	}
+	return payloads, nil
+}
+
+// A codec replaces large payloads with JSON references, and ClientOptions.DataConverter is not set. A
+// restart gets the state from a worker. It does not take a reference for an empty fleet.
+func TestRestartWithALargePayloadCodecKeepsTheFleet(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	defer cancel()
+	codec := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), new(blobStore))
+	connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: codec})
+	w.must(err)
+	t.Cleanup(connection.Close)
+	clouds, err := endpointtest.New(&endpointtest.Options{World: w.sim, EndpointOptions: endpoint.ClientOptions{PollFrequency: 30 * time.Second / speed}})
+	w.must(err)
+	w.fleets = temporal.NewClient(connection, queue, &temporal.ClientOptions{Config: quick()})
+	w.resolving(connection, func(context.Context, string) (*endpoint.Client, error) { return clouds.Client, nil })
+	w.must(w.fleets.Set(ctx, key, w.specs(1, 1)...))
+	w.until(ctx, ready(1))
+	w.must(w.fleets.Pause(ctx, key))
+	for range 2 { // the fleet is first in a step's result, and then only in the run's input
+		w.terminate(ctx, key)
+		w.must(w.fleets.Set(ctx, key))
+		w.has(ctx, key, "tidb-0")
+	}
+}
