@@ -170,7 +170,7 @@ func (v *fileValue) Set(path string) error {
 	if v.file != "" && v.file != path {
 		v.ignoredFiles = append(v.ignoredFiles, v.file)
 	}
-	v.file = path
+	v.file, v.ignoredFiles = path, slices.DeleteFunc(v.ignoredFiles, func(file string) bool { return file == path })
 	return nil
 }
 
