@@ -153,7 +153,7 @@ func (c *Client) removeNext(ctx context.Context, spec Spec, state reconcileState
 	}
 	run, err := c.beginDisconnect(target)
 	if err != nil {
-		return state, true, err
+		return state, true, state.withWarning(err)
 	}
 	if run.owned = owned; owned != nil && owned.Cleanup {
 		run.goal, run.recorded = cleaningUp(), owned.Registration

@@ -437,3 +437,17 @@ func TestFinalizerWarnsOfADamagedState(t *testing.T) {
 		})
 	}
 }
+
+// The state is truncated, and the controller passes an empty spec because the object's subnet is invalid.
+// The manual allows it to remove the finalizer after that call, so the call must warn about the lost records.
+func TestFinalizerWithAnEmptySpecWarnsOfADamagedState(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		state := w.reconciled(w.Spec, "")
+		result, err := w.finalized(endpoint.Spec{}, state[:len(state)/2])
+		if !strings.Contains(fmt.Sprint(result.Message, err), "could not be decoded") {
+			t.Errorf("%s remain, but the message is %q and the error is: %v", w.remains(), result.Message, err)
+		}
+	})
+}
