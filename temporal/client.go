@@ -97,6 +97,10 @@ func (c *Client) start(ctx context.Context, key string, config Config, specs []e
 		return c.update(ctx, key, UpdateSet, specs, config)
 	}
 	if last != nil {
+		// A new run would carry out the pending removals that the rejected specs were meant to cancel.
+		if err := last.checkSpecs(nil, specs); len(specs) > 0 && errors.Is(err, endpoint.ErrInvalidArgument) {
+			return fromRejection(rejection(err))
+		}
 		input.State = new(last.left())
 		if kept := input.Config.changed(last.wanted); kept.validate() == nil { // an invalid one would fail the new run too
 			input.Config = kept

@@ -57,8 +57,10 @@ func (c *Client) closed(ctx context.Context, key string) (*closedRun, error) {
 
 // runBefore returns the run of the same workflow that started last before a run, or nil.
 func (c *Client) runBefore(ctx context.Context, run *workflowpb.WorkflowExecutionInfo) (before *workflowpb.WorkflowExecutionInfo, err error) {
-	request := &workflowservice.ListWorkflowExecutionsRequest{
-		Query: "WorkflowId = '" + strings.ReplaceAll(run.GetExecution().GetWorkflowId(), "'", "''") + "'",
+	id := run.GetExecution().GetWorkflowId()
+	request := &workflowservice.ListWorkflowExecutionsRequest{Query: "WorkflowId = '" + strings.ReplaceAll(id, "'", "''") + "'"}
+	if strings.Contains(id, `\`) { // a server with SQLite finds no such ID, even if the backslash is escaped
+		request.Query = "WorkflowType = '" + WorkflowName + "'"
 	}
 	for {
 		page, err := c.temporal.ListWorkflow(ctx, request)
@@ -68,7 +70,7 @@ func (c *Client) runBefore(ctx context.Context, run *workflowpb.WorkflowExecutio
 		for _, other := range page.GetExecutions() {
 			started := other.GetStartTime().AsTime()
 			// The list may round start times, so a run can seem to precede itself.
-			if other.GetExecution().GetRunId() != run.GetExecution().GetRunId() &&
+			if other.GetExecution().GetWorkflowId() == id && other.GetExecution().GetRunId() != run.GetExecution().GetRunId() &&
 				started.Before(run.GetStartTime().AsTime()) && started.After(before.GetStartTime().AsTime()) {
 				before = other
 			}
@@ -116,6 +118,9 @@ func (c *Client) queryStateOf(ctx context.Context, key, runID string, decodeErr 
 				Remedy: "use the same release as the workers, and set ClientOptions.DataConverter to their data converter",
 			}
 		}
+	}
+	if len(state.Fleet) == 0 && state.Changes.pending() == 0 && !state.Paused {
+		return nil, nil // the run never had a state
 	}
 	return newEntity(Input{Config: status.Config, State: &state}), nil
 }

@@ -232,7 +232,10 @@ func (e *entity) step(run workflow.Context) error {
 		e.cancelIfOutdated(ctx, result)
 	}
 	err := result.Get(ctx, &out)
-	if err != nil && ctx.Err() != nil && run.Err() == nil { // canceled, but an attempt may have done something
+	canceled := err != nil && ctx.Err() != nil && run.Err() == nil
+	// A result has no fleet if an operator has completed the activity. Older histories accepted such a result.
+	empty := err == nil && len(out.Fleet) == 0 && workflow.GetVersion(run, "empty result", workflow.DefaultVersion, 1) == 1
+	if canceled || empty { // an attempt may have done something
 		e.abandon()
 		if e.version >= versionCancels {
 			e.stepped = workflow.Now(run)

@@ -61,6 +61,20 @@ func (s *blobStore) Decode(payloads []*commonpb.Payload) ([]*commonpb.Payload, e
 	return payloads, nil
 }
 
+// useCodec starts a worker and replaces the client. Both use the codec, but ClientOptions.DataConverter is not set.
+func (w *world) useCodec(codec converter.PayloadCodec) client.Client {
+	w.t.Helper()
+	data := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), codec)
+	connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: data})
+	w.must(err)
+	w.t.Cleanup(connection.Close)
+	clouds, err := endpointtest.New(&endpointtest.Options{World: w.sim, EndpointOptions: endpoint.ClientOptions{PollFrequency: 30 * time.Second / speed}})
+	w.must(err)
+	w.fleets = temporal.NewClient(connection, queue, &temporal.ClientOptions{Config: quick()})
+	w.resolving(connection, func(context.Context, string) (*endpoint.Client, error) { return clouds.Client, nil })
+	return connection
+}
+
 // A codec replaces large payloads with JSON references, and ClientOptions.DataConverter is not set. A
 // restart gets the state from a worker. It does not take a reference for an empty fleet.
 func TestRestartWithALargePayloadCodecKeepsTheFleet(t *testing.T) {
@@ -68,14 +82,7 @@ func TestRestartWithALargePayloadCodecKeepsTheFleet(t *testing.T) {
 	w := newWorld(t, quick())
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
-	codec := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), new(blobStore))
-	connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: codec})
-	w.must(err)
-	t.Cleanup(connection.Close)
-	clouds, err := endpointtest.New(&endpointtest.Options{World: w.sim, EndpointOptions: endpoint.ClientOptions{PollFrequency: 30 * time.Second / speed}})
-	w.must(err)
-	w.fleets = temporal.NewClient(connection, queue, &temporal.ClientOptions{Config: quick()})
-	w.resolving(connection, func(context.Context, string) (*endpoint.Client, error) { return clouds.Client, nil })
+	w.useCodec(new(blobStore))
 	w.must(w.fleets.Set(ctx, key, w.specs(1, 1)...))
 	w.until(ctx, ready(1))
 	w.must(w.fleets.Pause(ctx, key))

@@ -1,0 +1,105 @@
+package servertest
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"go.temporal.io/sdk/client"
+	"go.temporal.io/sdk/converter"
+	"go.temporal.io/sdk/worker"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/temporal"
+)
+
+// startByHand starts the workflow of a key without the Client.
+func (w *world) startByHand(ctx context.Context, connection client.Client, key string, input any) {
+	w.t.Helper()
+	_, err := connection.ExecuteWorkflow(ctx, client.StartWorkflowOptions{ID: temporal.WorkflowID(key), TaskQueue: queue}, temporal.WorkflowName, input)
+	w.must(err)
+}
+
+// A run that was started by hand does not hide the fleet if the client has to ask a worker for the state.
+func TestRestartAfterAManualStartWithACodec(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	connection := w.useCodec(converter.NewZlibCodec(converter.ZlibCodecOptions{AlwaysEncode: true}))
+	w.must(w.fleets.Set(ctx, key, w.specs(1, 1)...))
+	w.until(ctx, ready(1))
+	w.terminate(ctx, key)
+
+	w.startByHand(ctx, connection, key, temporal.Input{Config: temporal.Config{Key: key}})
+	w.until(ctx, ready(0))
+	w.terminate(ctx, key)
+	w.matches(ctx, "ExecutionStatus = 'Terminated'", 2)
+	w.must(restartFleet(ctx, w.fleets, key))
+	w.has(ctx, key, "tidb-0")
+}
+
+// A run that was started by hand does not hide the fleet, whichever characters its key has.
+func TestRestartAfterAManualStartWithAnUnusualKey(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	w.sealed.Store(true) // the specs stay pending
+	w.here()
+	specs := w.specs(1, 1)
+	for i, key := range []string{"production", "team's", `corp\production`} {
+		w.must(w.fleets.Set(ctx, key, specs...))
+		w.terminate(ctx, key)
+		w.startByHand(ctx, w.temporal, key, temporal.Input{Config: temporal.Config{Key: key}})
+		w.terminate(ctx, key)
+		w.matches(ctx, "ExecutionStatus = 'Terminated'", 2*(i+1))
+		w.must(restartFleet(ctx, w.fleets, key))
+		w.has(ctx, key, "tidb-0")
+	}
+}
+
+// An operator ends a step that keeps failing by completing its activity with an empty result. The
+// workflow keeps its fleet.
+func TestStepThatIsCompletedByHandKeepsTheFleet(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	stop := w.hereOn(queue, worker.DeploymentOptions{})
+	w.must(w.fleets.Set(ctx, key, w.specs(1, 1)...))
+	w.until(ctx, ready(1))
+	stop()
+	w.sealed.Store(true)
+	w.here()
+	w.must(w.fleets.LookNow(ctx, key))
+	w.until(ctx, retrying)
+
+	run, err := w.temporal.DescribeWorkflow(ctx, temporal.WorkflowID(key), "")
+	w.must(err)
+	w.run(ctx, []string{
+		"temporal", "activity", "complete", "--workflow-id", temporal.WorkflowID(key),
+		"--activity-id", run.RawResponse.GetPendingActivities()[0].GetActivityId(), "--result", "{}",
+	})
+	w.sealed.Store(false)
+	w.alerts(ctx, key, "")
+	w.has(ctx, key, "tidb-0")
+}
+
+// A restart would carry out the pending removals that the rejected Set was meant to cancel.
+func TestRejectedSetDoesNotRestartTheWorkflow(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	w.here()
+	w.must(w.fleets.Set(ctx, key))
+	w.terminate(ctx, key)
+	if err := w.fleets.Set(ctx, key, endpoint.Spec{}); !errors.Is(err, endpoint.ErrInvalidArgument) {
+		t.Errorf("got %v, want ErrInvalidArgument", err)
+	}
+	if status, err := w.fleets.Status(ctx, key); err != nil || status.Ended == "" {
+		t.Errorf("got the status %v and %v, want a closed workflow", status, err)
+	}
+}
