@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,16 @@ func (n names) checkReplaceable(ctx context.Context, s *session, w wish, text st
 		err = misused("the name %q may not refer to %s, which --max-replacements could delete; pass the endpoint's resource ID", id.Name, found)
 	}
 	return err
+}
+
+// checkProfileSubnet returns an error if the profile's subnet should locate the name in text, but is invalid.
+// Ignoring the subnet could select an endpoint in another subscription or resource group.
+func (n names) checkProfileSubnet(d defaults, w wish, text string) error {
+	located := !nameAlone(text) || w.subnet != "" || n.subscription != "" && cmp.Or(n.resourceGroup, d.resourceGroup) != ""
+	if _, err := n.subnetID(d, d.subnet); err == nil || located || d.subnet == "" || shortSubnet(d.subnet) {
+		return nil
+	}
+	return misused("cannot locate %q, because your profile's subnet %q is not a valid subnet ID; correct it with 'config set subnet', or pass --subnet or the endpoint's resource ID", text, d.subnet)
 }
 
 // checkDisconnectedNamesake returns an error if the user may mean the endpoint of a deleted cluster or node

@@ -185,3 +185,27 @@ func TestInvalidProfileSubnetDoesNotWidenADeletion(t *testing.T) {
 		})
 	}
 }
+
+// The profile's subnet is outside the default subscription, and both subscriptions have an endpoint with
+// the name. Disconnect rejects that name as ambiguous. A typo in the subnet must not turn off the check.
+func TestInvalidProfileSubnetDoesNotMoveADeletionToTheDefaultSubscription(t *testing.T) {
+	for name, segment := range map[string]string{"valid": "/subnets/", "mistyped": "/subnet/"} {
+		t.Run(name, func(t *testing.T) {
+			withFixture(t, func(t *testing.T, f *fixture) {
+				theirs, subnet := f.connect(names{}, "orders"), f.subnetInNewSubscription()
+				user := f.another()
+				user.s.defaults.subnet = subnet
+				user.connect(names{}, "orders")
+				time.Sleep(time.Hour)
+
+				var printed []string
+				user.s.warn = func(text string) { printed = append(printed, text) }
+				user.s.defaults.subnet = strings.Replace(subnet, "/subnets/", segment, 1)
+				warnings, err := user.disconnect(names{}, "orders")
+				if f.refusal(err); !slices.Contains(f.inAzure("orders"), theirs) {
+					t.Errorf("the command deleted the endpoint of the default subscription; warnings: %q", append(printed, warnings...))
+				}
+			})
+		})
+	}
+}

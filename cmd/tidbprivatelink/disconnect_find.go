@@ -47,6 +47,9 @@ func (n names) findDeletionTwice(ctx context.Context, s *session, w wish, text s
 // findDeletion resolves the argument of disconnect. A name that matches nothing is not an error,
 // so that the command can be repeated.
 func (n names) findDeletion(ctx context.Context, s *session, w wish, text string) (d deletion, err error) {
+	if err := n.checkProfileSubnet(s.defaults, w, text); err != nil {
+		return d, err
+	}
 	n.warnOfIgnoredGroup(s, w, text)
 	n.warnOfDistantSubnet(s, w.subnet, text)
 	id, err := n.locate(s.defaults, w, text)
@@ -91,10 +94,6 @@ func (n names) searchDeletion(ctx context.Context, s *session, w wish, id privat
 	}
 	if err := validatePartial(id); err != nil {
 		return d, usage("ENDPOINT", err)
-	}
-	if subnet := s.defaults.subnet; subnet != "" && !shortSubnet(subnet) && id.ResourceGroupName == "" {
-		// A valid ID would have limited the deletion to one resource group.
-		return d, misused("your profile's subnet %q is not a valid subnet ID, so it selects no resource group for %s; correct it with 'config set subnet', or pass --subnet or the endpoint's resource ID", subnet, id.Name)
 	}
 	found := s.namesakes(ctx, d.spec.NodeGroup, id)
 	var candidates []string

@@ -420,3 +420,59 @@ func TestFleetDeletionRejectsTheWrongDefaultClusterOfAnAdoptedEndpoint(t *testin
 		}
 	})
 }
+
+// A colleague whose profile sets a resource group applies a fleet file that has no name. The command must
+// keep the single endpoint or warn about the duplicate, as it does for a file that has a name.
+func TestFleetWithoutANameWarnsIfTheProfileWouldDuplicateAnEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		file := "endpoints:\n- endpoint: orders\n  subnet: " + f.s.defaults.subnet + "\n"
+		f.s.defaults.resourceGroup = ""
+		f.applyWithoutPruning(file)
+		f.sim.AddResourceGroup("mine", "eastus2")
+		time.Sleep(time.Hour)
+
+		colleague := f.another()
+		colleague.s.defaults.resourceGroup = "mine"
+		if warnings := colleague.applyWithoutPruning(file); len(f.inAzure("orders")) > 1 && len(warnings) == 0 {
+			t.Errorf("the command did not warn, but Azure now has %q", f.inAzure("orders"))
+		}
+	})
+}
+
+// Two projects use the same cluster name and fleet name. One team deletes its cluster and then its fleet.
+// The cluster name now selects the other project's cluster, whose endpoints must be kept.
+func TestFleetDeletionAfterAClusterWasDeletedKeepsTheEndpointsOfItsNamesake(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		cluster := f.s.clusterName(t.Context(), f.s.defaults.cluster)
+		other := f.sim.AddCluster(simulator.Cluster{DisplayName: cluster, ProjectID: f.sim.AddProject("production")}).ClusterID
+		f.another().applyWithoutPruning("defaults: {cluster: '" + other + "', subnet: " + f.subnetInNewSubscription() + "}\n" + shop("production"))
+		staging := "defaults: {cluster: " + cluster + ", subscription: " + f.s.defaults.subscription + ", resourceGroup: " + worldGroup + "}\n" + shop("staging")
+		f.another().applyWithoutPruning(staging)
+		f.deleteCluster(f.s.defaults.cluster)
+		time.Sleep(2 * time.Hour)
+
+		f.another().deleteUnlessRefused(staging)
+		if len(f.inAzure("production")) == 0 {
+			t.Error("deleting the staging fleet deleted the working production endpoint")
+		}
+	})
+}
+
+// Two environments use the same fleet name at different clusters. Somebody prunes staging without its
+// profile, with the limit that the manual recommends for CI. The plan finds the listed endpoint at another
+// cluster, so the command must keep the default cluster's endpoint, as --delete does.
+func TestPruningWithoutItsProfileKeepsTheDefaultClustersEndpoint(t *testing.T) {
+	withFixture(t, func(t *testing.T, f *fixture) {
+		f.applyFleet(shop("production"))
+		f.sim.AddResourceGroup("staging", "eastus2")
+		staging := f.another()
+		staging.s.defaults.cluster, staging.s.defaults.resourceGroup = f.sim.AddCluster(simulator.Cluster{}).ClusterID, "staging"
+		staging.applyWithoutPruning(shop("staging"))
+		time.Sleep(time.Hour)
+
+		r := call(t.Context(), nil, shop("staging"), f.args("fleet -f - --prune --max-deletions 1 --yes")...)
+		if f.run("status production").code != exitDone {
+			t.Errorf("pruning the staging fleet deleted the working production endpoint:\n%s", r.out)
+		}
+	})
+}

@@ -44,19 +44,19 @@ func (a *app) newFleetRun(ctx context.Context, s *session, file *fleetFile, o fl
 	}
 	r := &fleetRun{app: a, session: s, file: file, options: o, started: time.Now(), owner: prune.Fleet{Name: file.Name, Client: s.client, Azure: s.azure, TiDB: s.tidb}}
 	r.lostClusters = map[string]tidbcloud.ClusterState{}
-	switch {
-	case o.delete:
-	case file.Name == "" && slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }):
-		r.members = r.owner.Members(ctx, specs)
-	case file.Name == "":
-		for _, spec := range specs {
-			r.members = append(r.members, prune.Member{Spec: spec})
-		}
-	default:
+	if !o.delete {
 		if err := r.checkRelocation(ctx, specs); err != nil {
 			return nil, err
 		}
+	}
+	switch {
+	case o.delete:
+	case file.Name != "" || slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }):
 		r.members = r.owner.Members(ctx, specs)
+	default:
+		for _, spec := range specs {
+			r.members = append(r.members, prune.Member{Spec: spec})
+		}
 	}
 	if len(o.ignoredFiles) > 0 {
 		r.warn(o.ignoredFiles, "ignored, because only the last --file applies", "run the command once for each fleet, and list all of a fleet's endpoints in one file")
