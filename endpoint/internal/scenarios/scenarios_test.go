@@ -54,6 +54,14 @@ func TestExpiredClaimEnds(t *testing.T) {
 	}
 }
 
+// The rate limit interrupts a removal whose cluster was not found. A reloaded fleet must not continue with
+// the service that it read before the cluster was deleted.
+func TestReloadedRemovalKeepsItsMissingService(t *testing.T) {
+	for class, f := range judge(t, draw(6010)) {
+		t.Errorf("%s in round %d: %s", class, f.round, f.detail)
+	}
+}
+
 // judge plays a script with each driver and returns its failures by class, up to the first that invalidates the rest.
 func judge(t *testing.T, s script) map[string]failure {
 	var failures []failure
