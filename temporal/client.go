@@ -97,9 +97,14 @@ func (c *Client) start(ctx context.Context, key string, config Config, specs []e
 		return c.update(ctx, key, UpdateSet, specs, config)
 	}
 	if last != nil {
-		// A new run would carry out the pending removals that the rejected specs were meant to cancel.
-		if err := last.checkSpecs(nil, specs); len(specs) > 0 && errors.Is(err, endpoint.ErrInvalidArgument) {
+		// The run can start although its Update is rejected or lost. It must not carry out a pending
+		// removal that the specs cancel.
+		switch err := last.checkSpecs(nil, specs); {
+		case len(specs) == 0:
+		case errors.Is(err, endpoint.ErrInvalidArgument):
 			return fromRejection(rejection(err))
+		case err == nil:
+			last.accept(change{Set: withWholeIDs(specs)})
 		}
 		input.State = new(last.left())
 		if kept := input.Config.changed(last.wanted); kept.validate() == nil { // an invalid one would fail the new run too

@@ -171,10 +171,15 @@ func (r *historyReader) read(event *historypb.HistoryEvent) error {
 		if err := r.converter.FromPayloads(completed.GetResult(), &out); err != nil {
 			return err
 		}
-		if len(out.Fleet) == 0 {
+		var fields map[string]any
+		switch {
+		case len(out.Fleet) > 0:
+			r.e.finish(out, event.GetEventTime().AsTime())
+		case r.converter.FromPayloads(completed.GetResult(), &fields) == nil && len(fields) == 0:
+			r.e.abandon() // an operator has completed the activity
+		default:
 			return errPlaceholder
 		}
-		r.e.finish(out, event.GetEventTime().AsTime())
 		r.e.running = false
 	case event.GetActivityTaskCanceledEventAttributes().GetScheduledEventId(),
 		event.GetActivityTaskFailedEventAttributes().GetScheduledEventId(),

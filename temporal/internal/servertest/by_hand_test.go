@@ -3,6 +3,7 @@ package servertest
 import (
 	"context"
 	"errors"
+	"net/http"
 	"testing"
 	"time"
 
@@ -72,7 +73,7 @@ func TestStepThatIsCompletedByHandKeepsTheFleet(t *testing.T) {
 	w.until(ctx, ready(1))
 	stop()
 	w.sealed.Store(true)
-	w.here()
+	stop = w.hereOn(queue, worker.DeploymentOptions{})
 	w.must(w.fleets.LookNow(ctx, key))
 	w.until(ctx, retrying)
 
@@ -85,6 +86,10 @@ func TestStepThatIsCompletedByHandKeepsTheFleet(t *testing.T) {
 	w.sealed.Store(false)
 	w.alerts(ctx, key, "")
 	w.has(ctx, key, "tidb-0")
+
+	stop()
+	w.terminate(ctx, key)
+	w.has(ctx, key, "tidb-0") // read from the history, without a worker
 }
 
 // A restart would carry out the pending removals that the rejected Set was meant to cancel.
@@ -101,5 +106,38 @@ func TestRejectedSetDoesNotRestartTheWorkflow(t *testing.T) {
 	}
 	if status, err := w.fleets.Status(ctx, key); err != nil || status.Ended == "" {
 		t.Errorf("got the status %v and %v, want a closed workflow", status, err)
+	}
+}
+
+// An operator terminates a workflow to stop a mistaken removal, and restarts it with a Set that cancels
+// the removal. No worker is running, so the Set times out, and then the server restarts. The new run
+// must not delete the endpoint that the call which started it asked to keep.
+func TestRestartThatTimesOutStillCancelsTheRemoval(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	defer cancel()
+	stop := w.hereOn(queue, worker.DeploymentOptions{})
+	spec := w.specs(1, 1)[0]
+	w.must(w.fleets.Set(ctx, key, spec))
+	w.until(ctx, ready(1))
+	stop()
+	w.sealed.Store(true) // the removal stays pending
+	stop = w.hereOn(queue, worker.DeploymentOptions{})
+	w.must(w.fleets.Remove(ctx, key, spec.ID()))
+	steps := w.until(ctx, retrying).Steps
+	w.terminate(ctx, key)
+	stop()
+	w.sealed.Store(false)
+
+	w.explains(ctx, "waiting for a worker", func(ctx context.Context) error { return w.fleets.Set(ctx, key, spec) })
+	w.server.stop()
+	w.server = startServer(t, w.file, w.server.address)
+	w.here()
+	w.until(ctx, func(s temporal.Status) bool { return s.Steps > steps })
+	for _, request := range w.sim.Journal().Requests() {
+		if request.Method == http.MethodDelete {
+			t.Errorf("the fleet sent %s to %s, with status %d", request.Route, request.Cloud, request.Status)
+		}
 	}
 }
