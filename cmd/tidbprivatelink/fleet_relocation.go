@@ -152,32 +152,3 @@ func (r *fleetRun) checkEmptyFields(pruned map[string][]prune.Target) error {
 	}
 	return usage("--file "+r.options.file, problems.usageError())
 }
-
-// checkDefaultCluster rejects an entry whose cluster comes from a default or from a name in another project, if
-// the plan suggests that this is another environment's cluster with the same fleet name.
-func (r *fleetRun) checkDefaultCluster(specs []endpoint.Spec) error {
-	if r.deletions.Deletions() == 0 {
-		return nil
-	}
-	selectedIDs, namesElsewhere := map[string]bool{}, map[string]bool{}
-	for _, target := range r.deletions.Targets {
-		if id := target.Spec.EndpointID; errors.Is(target.Err, prune.ErrOtherCluster) {
-			namesElsewhere[strings.ToLower(id.Name)] = true
-		} else {
-			selectedIDs[strings.ToLower(id.String())] = true
-		}
-	}
-	ownsListed := r.deletions.Kept > 0 || slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return selectedIDs[strings.ToLower(spec.EndpointID.String())] })
-	unrelated := !ownsListed && !r.options.allClusters && len(namesElsewhere)+len(r.deletions.Adopted) > 0
-	var problems entryProblems
-	for i, spec := range specs {
-		switch elsewhere := namesElsewhere[strings.ToLower(spec.EndpointID.Name)]; {
-		case r.stated(i).cluster != "" && !slices.Contains(r.session.namedElsewhere, spec.NodeGroup.Cluster):
-		case elsewhere && r.file.emptyFields[i] != nil:
-			problems.add(r.file.where(i), r.file.emptyFields[i])
-		case elsewhere, unrelated:
-			problems.add(r.file.where(i), misused("your default cluster or the cluster's name selects the endpoints of cluster %s for deletion, but this entry may belong to another cluster, so nothing was changed; specify the cluster's ID in the file or with --cluster", spec.NodeGroup.Cluster))
-		}
-	}
-	return usage("--file "+r.options.file, problems.usageError())
-}

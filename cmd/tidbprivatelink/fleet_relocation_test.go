@@ -347,20 +347,6 @@ func TestProfileDoesNotDuplicateAFleetsEndpointAfterABriefNotFound(t *testing.T)
 	}
 }
 
-// Two environments share a fleet name. The user deletes one of them, but forgets --cluster.
-func TestFleetDeletionRejectsTheWrongDefaultCluster(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		f.applyFleet(shop("production"))
-		f.another().applyWithoutPruning(shop("staging\n  cluster: '" + f.sim.AddCluster(simulator.Cluster{}).ClusterID + "'"))
-		file, err := parseFleet(strings.NewReader(shop("staging")))
-		f.check(err)
-		_, err = (&app{}).newFleetRun(t.Context(), f.another().s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
-		if err == nil || !strings.Contains(err.Error(), "your default cluster") {
-			t.Errorf("got %v, want an error about the default cluster", err)
-		}
-	})
-}
-
 func TestFleetWarnsIfTheProfileWouldDuplicateAnAdoptedEndpoint(t *testing.T) {
 	withFixture(t, func(t *testing.T, f *fixture) {
 		f.connect(names{}, "orders")
@@ -369,54 +355,6 @@ func TestFleetWarnsIfTheProfileWouldDuplicateAnAdoptedEndpoint(t *testing.T) {
 		user.s.defaults.resourceGroup = "mine"
 		if warnings := user.applyWithoutPruning(shop("orders")); len(warnings) != 1 || !strings.Contains(warnings[0], "may be a duplicate") {
 			t.Errorf("got warnings %q, want one about a duplicate", warnings)
-		}
-	})
-}
-
-// deleteUnlessRefused runs fleet --delete --yes, and accepts a usage error.
-func (f *fixture) deleteUnlessRefused(text string) {
-	f.t.Helper()
-	file, err := parseFleet(strings.NewReader(text))
-	f.check(err)
-	r, err := (&app{}).newFleetRun(f.t.Context(), f.s, file, fleetOptions{delete: true, yes: true, changed: func(string) bool { return false }})
-	if exitOf(err) == exitUsage {
-		return
-	}
-	f.check(err)
-	f.check(r.checkLimit())
-	d, err := r.apply(f.t.Context())
-	f.t.Logf("result %q, warnings %q, error %v", d.rows[1:], d.warnings, err)
-}
-
-// Two environments share a fleet name. The staging profile sets a cluster and a resource group. The user
-// deletes staging, but forgets --profile. The command must keep the endpoint of the default cluster.
-func TestFleetDeletionWithoutItsProfileKeepsTheDefaultClustersEndpoint(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		f.applyFleet(shop("production"))
-		f.sim.AddResourceGroup("staging", "eastus2")
-		staging := f.another()
-		staging.s.defaults.cluster, staging.s.defaults.resourceGroup = f.sim.AddCluster(simulator.Cluster{}).ClusterID, "staging"
-		staging.applyWithoutPruning(shop("staging"))
-		time.Sleep(time.Hour)
-
-		f.another().deleteUnlessRefused(shop("staging"))
-		if len(f.inAzure("production")) == 0 {
-			t.Error("deleting the staging fleet deleted the working production endpoint")
-		}
-	})
-}
-
-// Two environments share a fleet name, and staging has adopted its endpoint. The user deletes staging,
-// but forgets --cluster. The entry's endpoint belongs to another cluster, so nothing may be deleted.
-func TestFleetDeletionRejectsTheWrongDefaultClusterOfAnAdoptedEndpoint(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		f.applyFleet(shop("production"))
-		f.another().connect(names{cluster: f.sim.AddCluster(simulator.Cluster{}).ClusterID}, "staging")
-		time.Sleep(time.Hour)
-
-		f.another().deleteUnlessRefused(shop("staging"))
-		if len(f.inAzure("production")) == 0 {
-			t.Error("deleting the staging fleet deleted the working production endpoint")
 		}
 	})
 }
@@ -435,44 +373,6 @@ func TestFleetWithoutANameWarnsIfTheProfileWouldDuplicateAnEndpoint(t *testing.T
 		colleague.s.defaults.resourceGroup = "mine"
 		if warnings := colleague.applyWithoutPruning(file); len(f.inAzure("orders")) > 1 && len(warnings) == 0 {
 			t.Errorf("the command did not warn, but Azure now has %q", f.inAzure("orders"))
-		}
-	})
-}
-
-// Two projects use the same cluster name and fleet name. One team deletes its cluster and then its fleet.
-// The cluster name now selects the other project's cluster, whose endpoints must be kept.
-func TestFleetDeletionAfterAClusterWasDeletedKeepsTheEndpointsOfItsNamesake(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		cluster := f.s.clusterName(t.Context(), f.s.defaults.cluster)
-		other := f.sim.AddCluster(simulator.Cluster{DisplayName: cluster, ProjectID: f.sim.AddProject("production")}).ClusterID
-		f.another().applyWithoutPruning("defaults: {cluster: '" + other + "', subnet: " + f.subnetInNewSubscription() + "}\n" + shop("production"))
-		staging := "defaults: {cluster: " + cluster + ", subscription: " + f.s.defaults.subscription + ", resourceGroup: " + worldGroup + "}\n" + shop("staging")
-		f.another().applyWithoutPruning(staging)
-		f.deleteCluster(f.s.defaults.cluster)
-		time.Sleep(2 * time.Hour)
-
-		f.another().deleteUnlessRefused(staging)
-		if len(f.inAzure("production")) == 0 {
-			t.Error("deleting the staging fleet deleted the working production endpoint")
-		}
-	})
-}
-
-// Two environments use the same fleet name at different clusters. Somebody prunes staging without its
-// profile, with the limit that the manual recommends for CI. The plan finds the listed endpoint at another
-// cluster, so the command must keep the default cluster's endpoint, as --delete does.
-func TestPruningWithoutItsProfileKeepsTheDefaultClustersEndpoint(t *testing.T) {
-	withFixture(t, func(t *testing.T, f *fixture) {
-		f.applyFleet(shop("production"))
-		f.sim.AddResourceGroup("staging", "eastus2")
-		staging := f.another()
-		staging.s.defaults.cluster, staging.s.defaults.resourceGroup = f.sim.AddCluster(simulator.Cluster{}).ClusterID, "staging"
-		staging.applyWithoutPruning(shop("staging"))
-		time.Sleep(time.Hour)
-
-		r := call(t.Context(), nil, shop("staging"), f.args("fleet -f - --prune --max-deletions 1 --yes")...)
-		if f.run("status production").code != exitDone {
-			t.Errorf("pruning the staging fleet deleted the working production endpoint:\n%s", r.out)
 		}
 	})
 }
