@@ -390,7 +390,11 @@ func TestAuditDoesNotSuggestConnectingAnEndpointThatIsBeingDeleted(t *testing.T)
 func TestAuditDoesNotMarkAnEndpointSafeToDeleteThatItShowsAsActive(t *testing.T) {
 	withFixture(t, func(t *testing.T, f *fixture) {
 		d := f.auditReport(func() { f.another().connect(names{}, forgottenName) })
-		for _, finding := range d.data.(auditView).Findings {
+		findings := d.data.(auditView).Findings
+		if !slices.ContainsFunc(findings, func(finding findingView) bool { return finding.State == stateActive }) {
+			t.Fatalf("no finding has the state Active: %+v", findings)
+		}
+		for _, finding := range findings {
 			if finding.State == stateActive && len(finding.SafeToDelete) > 0 {
 				t.Errorf("the %s finding has the state Active, but safeToDelete is %q", finding.Kind, finding.SafeToDelete)
 			}

@@ -80,52 +80,57 @@ func TestReplacementDoesNotRegisterItsPredecessorsAddress(t *testing.T) {
 }
 
 // Two programs connect one spec, and only the first may replace. Azure carries out its deletion of the
-// rejected endpoint, but a gateway reports a timeout 50 seconds later. Meanwhile, the second program creates
+// broken endpoint, but a gateway reports a timeout 50 seconds later. Meanwhile, the second program creates
 // the endpoint. The first program's reads of both clouds lag by up to 90 seconds. It must
 // not delete the new endpoint.
 func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		spec := w.Spec
-		spec.MaxReplacements = 1
-		w.connect(spec)
-		check(t, w.Simulator.RejectConnection(spec.EndpointID.String(), "no"))
-		time.Sleep(time.Hour)
-		stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
-		var until time.Time
-		var theirs string
-		done := make(chan error, 1)
-		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			if body, ok := stale.bodies[r.URL.String()]; ok && r.Method == http.MethodGet && r.URL.Host == "management.azure.com" && time.Now().Before(until) {
-				return answer(r, http.StatusOK, body)
-			}
-			if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
-				return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`) // as at the time of the deletion
-			}
-			response, err := w.Simulator.Do(r)
-			if r.Method != http.MethodDelete || r.URL.Host != "management.azure.com" || !until.IsZero() {
-				return response, err
-			}
-			until = time.Now().Add(90 * time.Second)
-			time.AfterFunc(15*time.Second, func() { // the deletion has finished by then
-				_, err := w.process().Connect(t.Context(), w.Spec, nil)
-				done <- err
+	for status, damage := range map[string]func(testbed){
+		"Rejected":     func(w testbed) { check(w.t, w.Simulator.RejectConnection(w.Spec.EndpointID.String(), "no")) },
+		"Disconnected": func(w testbed) { w.unregister() },
+	} {
+		bubble(t, status, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			spec := w.Spec
+			spec.MaxReplacements = 1
+			w.connect(spec)
+			damage(w)
+			time.Sleep(time.Hour)
+			stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
+			var until time.Time
+			var theirs string
+			done := make(chan error, 1)
+			client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
+				if body, ok := stale.bodies[r.URL.String()]; ok && r.Method == http.MethodGet && r.URL.Host == "management.azure.com" && time.Now().Before(until) {
+					return answer(r, http.StatusOK, body)
+				}
+				if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, "/privateEndpointConnections") && time.Now().Before(until) {
+					return answer(r, http.StatusOK, `{"privateEndpointConnections":[]}`) // as at the time of the deletion
+				}
+				response, err := w.Simulator.Do(r)
+				if r.Method != http.MethodDelete || r.URL.Host != "management.azure.com" || !until.IsZero() {
+					return response, err
+				}
+				until = time.Now().Add(90 * time.Second)
+				time.AfterFunc(15*time.Second, func() { // the deletion has finished by then
+					_, err := w.process().Connect(t.Context(), w.Spec, nil)
+					done <- err
+				})
+				time.Sleep(50 * time.Second)
+				created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+				check(t, err)
+				theirs = created.NetworkInterfaceID
+				return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
 			})
-			time.Sleep(50 * time.Second)
-			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
-			check(t, err)
-			theirs = created.NetworkInterfaceID
-			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
+			_, first := client.Connect(t.Context(), spec, nil)
+			second := <-done
+			if now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); err != nil || now.NetworkInterfaceID != theirs {
+				t.Fatalf("the second program's endpoint is gone after %d deletions, and its Connect returns %v", w.deletions(), second)
+			}
+			check(t, first)
+			check(t, second)
 		})
-		_, first := client.Connect(t.Context(), spec, nil)
-		second := <-done
-		if now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); err != nil || now.NetworkInterfaceID != theirs {
-			t.Fatalf("the second program's endpoint is gone after %d deletions, and its Connect returns %v", w.deletions(), second)
-		}
-		check(t, first)
-		check(t, second)
-	})
+	}
 }
 
 // Terraform has re-created an endpoint at another address. Connect uses its only replacement to delete the
@@ -310,51 +315,5 @@ func TestReplacementRegistersASuccessorThatAppearsDuringTheAcceptance(t *testing
 		spec := w.Spec
 		spec.MaxReplacements = 1
 		w.wantConnectToKeepSuccessor(spec, 65*time.Second)
-	})
-}
-
-// Somebody has deleted a registration in the console, so its endpoint is Disconnected. Two programs connect
-// the spec, and only the first may replace. Azure carries out its deletion, but a gateway reports a timeout
-// 50 seconds later. Meanwhile, the second program creates the endpoint. The first program's reads of both
-// clouds lag by up to 90 seconds. It must not delete the new endpoint.
-func TestRetriedDeletionOfADisconnectedEndpointSparesTheNewEndpoint(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		spec := w.Spec
-		spec.MaxReplacements = 1
-		w.connect(spec)
-		w.unregister()
-		time.Sleep(time.Hour)
-		stale := w.remember(func(client *endpoint.Client) { w.handle(client) })
-		var until time.Time
-		var theirs string
-		done := make(chan error, 1)
-		client := w.client(w.Simulator.Account().APIKey, func(r *http.Request) (*http.Response, error) {
-			if body, ok := stale.bodies[r.URL.String()]; ok && r.Method == http.MethodGet && time.Now().Before(until) {
-				return answer(r, http.StatusOK, body)
-			}
-			response, err := w.Simulator.Do(r)
-			if r.Method != http.MethodDelete || !strings.EqualFold(r.URL.Path, spec.EndpointID.String()) || !until.IsZero() {
-				return response, err
-			}
-			until = time.Now().Add(90 * time.Second)
-			time.AfterFunc(15*time.Second, func() { // the deletion has finished by then
-				_, err := w.process().Connect(t.Context(), w.Spec, nil)
-				done <- err
-			})
-			time.Sleep(50 * time.Second)
-			created, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
-			check(t, err)
-			theirs = created.NetworkInterfaceID
-			return answer(r, http.StatusGatewayTimeout, `{"error":{"code":"GatewayTimeout","message":"timeout"}}`)
-		})
-		_, first := client.Connect(t.Context(), spec, nil)
-		second := <-done
-		if now, err := w.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil); err != nil || now.NetworkInterfaceID != theirs {
-			t.Fatalf("the second program's endpoint is gone; the first Connect returns %v, and the second %v", first, second)
-		}
-		check(t, first)
-		check(t, second)
 	})
 }
