@@ -12,7 +12,7 @@ import (
 )
 
 var errDependsOnSecret = errors.New("simulator: save: the state could not be loaded again, because a deployment depends on a secret and secrets are not saved: " +
-	"create the state again, and give such a parameter or variable a plain type and a name that does not suggest a secret")
+	"create the state again without that dependency. If the value is not confidential, give it a plain type and a name that does not suggest a secret")
 
 // removeSecrets redacts the steps. It reports whether that changed a deployment, whose template may then
 // create other resources.
@@ -52,7 +52,8 @@ func sameOutcome(original, redacted saved) bool {
 		if err != nil {
 			return false
 		}
-		s.state.RewindIDs() // both replays share this position, and IDs that nobody has seen may differ
+		// The last step may have used fewer IDs in one replay. Later IDs must not count as a difference.
+		s.state.RewindIDs()
 		s.settle(state.Now.Add(longestDeployment))
 		outcomes[i] = s.state.Outcome()
 	}
