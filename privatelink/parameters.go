@@ -39,6 +39,9 @@ type PrivateEndpointParameters struct {
 	// Tags are put on the endpoint; nil means none. Azure allows 50, with names of at most
 	// 512 characters without any of <>%&\?/ and values of at most 256 (documented).
 	Tags map[string]string
+	// ApplicationSecurityGroupIDs are the resource IDs of the application security groups that the
+	// endpoint joins. The default is none. Repeated IDs and white space around an ID are ignored.
+	ApplicationSecurityGroupIDs []string `json:",omitempty"`
 }
 
 // Validate checks everything that can be checked without a request. Its errors
@@ -74,6 +77,11 @@ func (p PrivateEndpointParameters) Validate() error {
 			return failure.InvalidArgument("private IP address", p.PrivateIPAddress, "not a valid IPv4 address", `use an address in the subnet, such as "10.0.0.10", or omit it to let Azure assign one`)
 		}
 	}
+	for _, id := range p.ApplicationSecurityGroupIDs {
+		if err := checkSecurityGroupID(id); err != nil {
+			return err
+		}
+	}
 	return checkTags(p.Tags)
 }
 
@@ -98,6 +106,7 @@ func newModel(id PrivateEndpointID, p PrivateEndpointParameters) armnetwork.Priv
 	properties := &armnetwork.PrivateEndpointProperties{
 		Subnet:                              &armnetwork.Subnet{ID: to.Ptr(p.SubnetID.String())},
 		ManualPrivateLinkServiceConnections: []*armnetwork.PrivateLinkServiceConnection{connection},
+		ApplicationSecurityGroups:           addSecurityGroups(nil, p.ApplicationSecurityGroupIDs),
 	}
 	if p.CustomNetworkInterfaceName != "" {
 		properties.CustomNetworkInterfaceName = to.Ptr(p.CustomNetworkInterfaceName)

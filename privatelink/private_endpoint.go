@@ -30,6 +30,8 @@ type PrivateEndpoint struct {
 	// ApplicationSecurityGroupIDs are the resource IDs of the application security groups that the
 	// endpoint belongs to. It is nil if there are none.
 	ApplicationSecurityGroupIDs []string `json:",omitempty"`
+	// StaticIPAddress reports whether the endpoint's creator chose its IP address.
+	StaticIPAddress bool `json:",omitempty"`
 }
 
 // Connection is a private endpoint's connection to a private link service.
@@ -77,6 +79,7 @@ func newPrivateEndpoint(id PrivateEndpointID, model armnetwork.PrivateEndpoint) 
 	if len(properties.NetworkInterfaces) > 0 {
 		endpoint.NetworkInterfaceID = deref(deref(properties.NetworkInterfaces[0]).ID)
 	}
+	endpoint.StaticIPAddress = len(properties.IPConfigurations) > 0
 	for _, group := range properties.ApplicationSecurityGroups {
 		if id := deref(deref(group).ID); id != "" {
 			endpoint.ApplicationSecurityGroupIDs = append(endpoint.ApplicationSecurityGroupIDs, id)

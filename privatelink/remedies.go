@@ -127,7 +127,7 @@ func remedyByCode(code string) failure.Advice {
 	switch code {
 	// The references of a new endpoint.
 	case "InvalidResourceReference":
-		return "check that the virtual network and subnet exist and are in the same region as the private endpoint"
+		return "check that the virtual network, the subnet and any application security groups exist and are in the same region as the private endpoint"
 	case "ThirdPartyPrivateLinkServiceProvidedDuringPrivateEndpointCreationDoesNotExistOrIsNotVisible":
 		return "check that the resource ID of the endpoint service is correct and that the service is not being deleted"
 	case "MissingParameterOnPrivateLinkServiceConnection":

@@ -30,9 +30,10 @@ type BeginRepairPrivateEndpointOptions struct {
 //
 // It reads the endpoint and sends it back changed, on the condition that nobody changed it
 // in between. If somebody did, nothing is changed and the error matches [ErrConflict]. Tags
-// of the parameters are added and replace those of the same name. The connection keeps its
-// request message, and its name unless ConnectionName is set. Azure refuses another
-// location, subnet, service or connection name, as for [Client.BeginCreatePrivateEndpoint].
+// of the parameters are added and replace those of the same name. Application security groups
+// are added too. The connection keeps its request message, and its name unless
+// ConnectionName is set. Azure refuses another location, subnet, service or connection name,
+// as for [Client.BeginCreatePrivateEndpoint].
 //
 // An endpoint that does not exist gives an error that matches [ErrNotFound]. Malformed
 // parameters give one that matches [ErrInvalidArgument], before any request.

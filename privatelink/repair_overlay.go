@@ -79,6 +79,9 @@ func layOver(stored object, p PrivateEndpointParameters, id PrivateEndpointID) (
 	if err := layOverConnection(properties, p, wanted); err != nil {
 		return nil, err
 	}
+	if err := layOverSecurityGroups(properties, p.ApplicationSecurityGroupIDs); err != nil {
+		return nil, err
+	}
 	if err := layOverTags(stored, p.Tags); err != nil {
 		return nil, err
 	}

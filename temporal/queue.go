@@ -56,7 +56,7 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 	switch {
 	case call == callRelease: // the fleet forgets the endpoint
 		s.calls, s.specs, s.withdrawn = call, nil, s.withdrawn || len(s.specs) > 0
-	case call == callSet && repeats && sameEndpoint(s.specs[len(s.specs)-1], spec) && !s.hidesReplacement(spec):
+	case call == callSet && repeats && spec.SameEndpoint(s.specs[len(s.specs)-1]) && !s.hidesReplacement(spec):
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)
@@ -71,12 +71,6 @@ func (s *sequence) add(call string, spec endpoint.Spec) {
 // to replace the endpoint.
 func (s *sequence) hidesReplacement(spec endpoint.Spec) bool {
 	return strings.HasSuffix(s.calls, callLost) && s.specs[len(s.specs)-1].MaxReplacements > 0 && spec.MaxReplacements == 0
-}
-
-// sameEndpoint reports whether two specs describe the same endpoint, apart from settings such as tags.
-func sameEndpoint(a, b endpoint.Spec) bool {
-	return a.NodeGroup == b.NodeGroup && a.SubnetID.Equal(b.SubnetID) && staticIP(a) == staticIP(b) &&
-		a.CustomNetworkInterfaceName == b.CustomNetworkInterfaceName
 }
 
 // next takes the first call out of the sequence.

@@ -29,7 +29,7 @@ func Export(ctx context.Context, client *endpoint.Client, options *ExportOptions
 	}
 	options = cmp.Or(options, &ExportOptions{})
 	listed, unlisted := client.List(ctx, &options.ListOptions)
-	specs, omitted, unread := fleetrun.Export(ctx, client, listed)
+	specs, omitted, unread := fleetrun.Export(listed)
 	if options.Omitted != nil {
 		for _, id := range omitted {
 			options.Omitted(id)

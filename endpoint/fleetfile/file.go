@@ -51,6 +51,9 @@ type Entry struct {
 	Tags map[string]string `json:"tags,omitempty"`
 	// MaxReplacements is the maximum number of times to re-create an unrecoverable endpoint.
 	MaxReplacements int `json:"maxReplacements,omitempty"`
+	// ApplicationSecurityGroups are the groups that a new endpoint joins, besides the default groups. Each is
+	// a resource ID, or the name of a group in the endpoint's resource group.
+	ApplicationSecurityGroups []string `json:"applicationSecurityGroups,omitempty"`
 }
 
 // address contains the fields that locate the endpoint of an entry.

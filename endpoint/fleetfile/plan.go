@@ -125,6 +125,7 @@ func itemsOf(items []fleetrun.Item, convert func(fleetrun.Item) Item) (all []Ite
 
 func finished(item fleetrun.Item) Item {
 	item.Spec.Tags = maps.Clone(item.Spec.Tags)
+	item.Spec.ApplicationSecurityGroupIDs = slices.Clone(item.Spec.ApplicationSecurityGroupIDs)
 	return Item{Spec: item.Spec, Owner: item.Owner, State: item.State, Endpoint: item.Endpoint, Err: item.Err}
 }
 

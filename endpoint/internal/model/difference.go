@@ -38,15 +38,14 @@ func (s EndpointSnapshot) RegionDiffers(service ServiceSnapshot) bool {
 // does not show are ignored.
 func (s EndpointSnapshot) FromSpec(spec Spec) (differences []difference) {
 	const remedy = "correct the spec, or specify another private endpoint"
-	nic, address := LastSegment(s.NetworkInterfaceID), s.knownAddress()
-	if spec.SubnetID != (privatelink.SubnetID{}) && s.SubnetID != (privatelink.SubnetID{}) && !s.SubnetID.Equal(spec.SubnetID) {
-		differences = append(differences, difference{"subnet", s.SubnetID.String(), spec.SubnetID.String(), remedy})
-	}
-	if spec.PrivateIPAddress != "" && address != "" && address != spec.PrivateIPAddress {
-		differences = append(differences, difference{"address", address, spec.PrivateIPAddress, remedy})
-	}
-	if spec.CustomNetworkInterfaceName != "" && nic != "" && !strings.EqualFold(nic, spec.CustomNetworkInterfaceName) {
-		differences = append(differences, difference{"network interface", nic, spec.CustomNetworkInterfaceName, remedy})
+	for _, field := range identifyingFields {
+		want := field.inSpec(spec)
+		if want == "" {
+			continue
+		}
+		if found := field.inAzure(s); found != "" && !strings.EqualFold(found, want) {
+			differences = append(differences, difference{field.name, found, want, remedy})
+		}
 	}
 	return differences
 }
@@ -57,12 +56,6 @@ func (s EndpointSnapshot) knownAddress() string {
 		return s.Connection.PrivateIPAddress // not every role may read the network interface
 	}
 	return s.PrivateIPAddress
-}
-
-// Shows reports whether the IP address and the network interface are known, as far as the spec sets
-// them. Only then may the spec replace an earlier spec as the description of the endpoint.
-func (s EndpointSnapshot) Shows(spec Spec) bool {
-	return (spec.PrivateIPAddress == "" || s.knownAddress() != "") && (spec.CustomNetworkInterfaceName == "" || s.NetworkInterfaceID != "")
 }
 
 // MayBe reports whether Azure has a private endpoint that does not differ from a spec. If target is

@@ -27,13 +27,7 @@ type Record struct {
 
 // NewRecord returns the record of a spec's endpoint at a node group, before any read has shown it.
 func NewRecord(spec model.Spec, group model.NodeGroupID) Record {
-	return Record{
-		Spec: model.Spec{
-			NodeGroup: group, EndpointID: spec.EndpointID, SubnetID: spec.SubnetID,
-			PrivateIPAddress: spec.PrivateIPAddress, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName,
-		},
-		Given: spec, Default: spec.NodeGroup.ID == "",
-	}
+	return Record{Spec: spec.IdentityAt(group), Given: spec, Default: spec.NodeGroup.ID == ""}
 }
 
 // FullSpec returns the spec as the caller wrote it, with the network interface if the record is pinned to it.

@@ -21,11 +21,7 @@ func (r dryRun) specWarnings(plan Plan) (warnings []string) {
 	if warning := r.TagWarning(); warning != "" && !writesTags {
 		warnings = append(warnings, warning)
 	}
-	replaces := slices.Contains(plan.Actions, model.ActionDeleteEndpoint) && slices.Contains(plan.Actions, model.ActionCreateEndpoint)
-	if groups := r.Endpoint().SecurityGroups(); replaces && len(groups) > 0 {
-		warnings = append(warnings, "the replacement will lose the endpoint's application security groups, so their rules will not apply until you attach them again: "+
-			strings.Join(groups, ", "))
-	}
+	warnings = append(warnings, r.settingWarnings(plan)...)
 	if warning := hostNameWarning(r.Spec().EndpointID.Name); warning != "" && slices.Contains(plan.Actions, model.ActionAccept) {
 		warnings = append(warnings, warning)
 	}

@@ -117,7 +117,7 @@ func (r *Run) sendCreate(ctx context.Context, now model.EndpointSnapshot, parame
 // createRefused returns the error of a rejected creation, or nil if another client is creating or
 // has created the endpoint. Azure allows one creation at a time.
 func (r *Run) createRefused(ctx context.Context, err error) error {
-	refused := errs.Wrap(errs.OpConnect, r.endpoint.ID.String(), explainCreation(err, r.service.Snapshot().Region))
+	refused := errs.Wrap(errs.OpConnect, r.endpoint.ID.String(), explainCreation(err, r.spec, r.service.Snapshot().Region))
 	if r.refreshAzure(ctx) != nil || !r.client.DeletedAt(r.outcome.Oldest, r.endpoint.Snapshot().NetworkInterfaceID).IsZero() {
 		return refused // a stale read may show the endpoint that this client has deleted
 	}
@@ -145,7 +145,7 @@ func (r *Run) createFailed(ctx context.Context, err error) error {
 // explainCreation gives the refusal of a creation the remedy that only the run knows: Azure's
 // error for a network in another region does not tell the right one, and that for a name that is
 // taken does not tell that the endpoint is gone.
-func explainCreation(err error, region string) error {
+func explainCreation(err error, spec model.Spec, region string) error {
 	var reply *azcore.ResponseError
 	var azure *failure.Error
 	if !errors.As(err, &azure) || !errors.As(err, &reply) {
@@ -155,6 +155,9 @@ func explainCreation(err error, region string) error {
 	switch {
 	case reply.ErrorCode == "InvalidResourceReference":
 		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region"
+		if len(spec.ApplicationSecurityGroupIDs) > 0 {
+			explained.Remedy += ", and application security groups that exist in that region"
+		}
 	case errs.NameTaken(err):
 		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"
 		explained.Remedy = "wait, then try again, or use another name"

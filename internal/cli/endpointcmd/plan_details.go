@@ -27,6 +27,7 @@ type TargetView struct {
 	SubnetID         string            `json:"subnetId"`
 	PrivateIPAddress string            `json:"privateIpAddress"` // "" if Azure will choose it
 	Tags             map[string]string `json:"tags"`
+	SecurityGroups   []string          `json:"applicationSecurityGroupIds,omitempty"`
 }
 
 // TargetOf combines a spec with what exists.
@@ -41,6 +42,7 @@ func TargetOf(ctx context.Context, s *session.Session, spec endpoint.Spec, p end
 			view.Tags = inheritedTags(ctx, s, spec)
 		}
 		maps.Copy(view.Tags, spec.Tags)
+		view.SecurityGroups = spec.ApplicationSecurityGroupIDs
 		return view
 	}
 	view.PrivateIPAddress = cmp.Or(e.PrivateIPAddress, e.Connection.PrivateIPAddress)
@@ -53,6 +55,7 @@ func TargetOf(ctx context.Context, s *session.Session, spec endpoint.Spec, p end
 		azure := inventory.Read(ctx, s.Azure, []privatelink.PrivateEndpointID{spec.EndpointID}, detail)[0]
 		view.PrivateIPAddress = cmp.Or(azure.PrivateIPAddress, view.PrivateIPAddress)
 		maps.Copy(view.Tags, azure.Tags)
+		view.SecurityGroups = azure.ApplicationSecurityGroupIDs
 	}
 	if slices.Contains(p.Actions, endpoint.ActionUpdateTags) {
 		view.Tags = locate.MergedTags(view.Tags, spec.Tags)
@@ -88,6 +91,9 @@ func PlanText(p endpoint.Plan, t TargetView) string {
 		{"subnet", t.SubnetID}, {"address", t.PrivateIPAddress}, {"tags", strings.Join(tags, ", ")},
 	} {
 		text += fmt.Sprintf("  %-14s  %s\n", row[0], cmp.Or(failure.Plain(row[1]), "-"))
+	}
+	for _, group := range t.SecurityGroups {
+		text += "  security group  " + failure.Plain(group) + "\n"
 	}
 	return text + "\n" + steps
 }

@@ -61,7 +61,7 @@ address. To prune with the file, add a "name" and apply it once with --adopt.`,
 			if err != nil {
 				return nil, err
 			}
-			return export(ctx, s, listed)
+			return export(listed)
 		},
 	})
 }
@@ -93,8 +93,8 @@ func list(ctx context.Context, s *session.Session, n locate.Names, all bool) ([]
 
 // export returns the fleet file of the listed endpoints. An endpoint that cannot be read is an error, because
 // the file would be incomplete without anybody noticing.
-func export(ctx context.Context, s *session.Session, listed []endpoint.Listed) (*output.Document, error) {
-	specs, omitted, unread := fleetrun.Export(ctx, s.Client, listed)
+func export(listed []endpoint.Listed) (*output.Document, error) {
+	specs, omitted, unread := fleetrun.Export(listed)
 	if len(specs) == 0 {
 		return nil, cmp.Or(unread, errors.New("there are no connected endpoints to export; to list endpoints and their statuses, use the status command"))
 	}

@@ -80,6 +80,7 @@ func Fields() [][2]string {
 		{"nic", "Name of the network interface (default: chosen by Azure)"},
 		{"message", "Connection request message for TiDB Cloud, up to 140 characters"},
 		{"tags", "Map of Azure tags, which are added to the default tags"},
+		{"applicationSecurityGroups", "List of groups for a new endpoint, as resource IDs or names in its resource group. They are added to the default groups."},
 		{"maxReplacements", "Maximum number of times to delete and re-create an unrecoverable endpoint (default 0)"},
 	}
 }

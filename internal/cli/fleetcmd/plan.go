@@ -153,8 +153,12 @@ func (c *command) target(ctx context.Context, item fleetrun.Item) endpointcmd.Ta
 	if !slices.Contains(item.Actions, endpoint.ActionCreateEndpoint) {
 		address = cmp.Or(item.Endpoint.PrivateIPAddress, item.Endpoint.Connection.PrivateIPAddress)
 	}
-	return endpointcmd.TargetView{
+	view := endpointcmd.TargetView{
 		Cluster: group.Cluster, ClusterName: c.session.ClusterName(ctx, group.Cluster), NodeGroup: cmp.Or(group.ID, "default"),
 		ResourceGroup: spec.EndpointID.ResourceGroupName, SubnetID: spec.SubnetID.String(), PrivateIPAddress: address, Tags: ownertag.Without(item.Tags),
 	}
+	if slices.Contains(item.Actions, endpoint.ActionCreateEndpoint) {
+		view.SecurityGroups = spec.ApplicationSecurityGroupIDs
+	}
+	return view
 }

@@ -51,6 +51,8 @@ type Entry struct {
 	NIC             string            `json:"nic,omitempty"`
 	Tags            map[string]string `json:"tags,omitempty"`
 	MaxReplacements int               `json:"maxReplacements,omitempty"`
+
+	ApplicationSecurityGroups []string `json:"applicationSecurityGroups,omitempty"`
 }
 
 // Source is what only the text of an entry shows.

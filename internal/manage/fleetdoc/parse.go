@@ -225,6 +225,7 @@ func (e *Entry) targets() map[string]any {
 	return map[string]any{
 		"endpoint": &e.Endpoint, "cluster": &e.Cluster, "nodeGroup": &e.NodeGroup, "subscription": &e.Subscription, "resourceGroup": &e.ResourceGroup,
 		"subnet": &e.Subnet, "ip": &e.IP, "message": &e.Message, "nic": &e.NIC, "tags": &e.Tags, "maxReplacements": &e.MaxReplacements,
+		"applicationSecurityGroups": &e.ApplicationSecurityGroups,
 	}
 }
 

@@ -10,8 +10,11 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
 )
 
-// decode stores the value of a field in a *string, *int, *bool or *map[string]string.
+// decode stores the value of a field in a *string, *int, *bool, *[]string or *map[string]string.
 func (p *parser) decode(f yamlfile.Field, into any) error {
+	if list, isList := into.(*[]string); isList && f.Value.Kind == yaml.SequenceNode {
+		return p.decodeList(f, list)
+	}
 	tags, isTags := into.(*map[string]string)
 	switch {
 	case yamlfile.IsNull(f.Value):
@@ -33,6 +36,26 @@ func (p *parser) decode(f yamlfile.Field, into any) error {
 	return err
 }
 
+// decodeList stores a list of strings. The limit keeps YAML aliases from multiplying a long list.
+func (p *parser) decodeList(f yamlfile.Field, list *[]string) error {
+	const maxItems = 100
+	if len(f.Value.Content) > maxItems {
+		return yamlfile.Errorf(f.Line, "%s has more than %d items", f.Key, maxItems)
+	}
+	for _, node := range f.Value.Content {
+		var item string
+		field := yamlfile.Field{Key: "an item of " + f.Key, Line: node.Line, Value: yamlfile.Resolve(node)}
+		if err := p.decode(field, &item); err != nil {
+			return err
+		}
+		if strings.TrimSpace(item) == "" {
+			return yamlfile.Errorf(field.Line, "%s is empty; set a value or remove the item", field.Key)
+		}
+		*list = append(*list, item)
+	}
+	return nil
+}
+
 // decodeQuoted stores a number or Boolean that was written as a string, as templates often do.
 func decodeQuoted(text string, into any) bool {
 	err := errors.ErrUnsupported
@@ -52,6 +75,8 @@ func wanted(into any) string {
 		return "an integer"
 	case *bool:
 		return "true or false"
+	case *[]string:
+		return "a list such as [databases]"
 	case *map[string]string:
 		return "a mapping of strings such as {team: billing}"
 	}

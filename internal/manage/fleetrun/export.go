@@ -1,42 +1,31 @@
 package fleetrun
 
 import (
-	"cmp"
-	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // Export describes the connected endpoints among listed, sorted by resource ID. It also returns those that
 // are not connected. The error reports the endpoints that could not be read.
-func Export(ctx context.Context, client *endpoint.Client, listed []endpoint.Listed) (specs []endpoint.Spec, omitted []privatelink.PrivateEndpointID, err error) {
+func Export(listed []endpoint.Listed) (specs []endpoint.Spec, omitted []privatelink.PrivateEndpointID, err error) {
 	best := byEndpoint(listed)
 	var problems fleetdoc.Problems
-	var ids []privatelink.PrivateEndpointID
 	for _, key := range slices.Sorted(maps.Keys(best)) {
 		l := best[key]
 		switch id := l.Endpoint.Snapshot().ID; {
 		case connected(l):
-			ids = append(ids, id)
+			specs = append(specs, l.Endpoint.FullSpec())
 		case l.Err != nil && l.Endpoint.Status() == endpoint.StatusActive:
 			problems.Add(fleetdoc.Unlisted(id.Name), l.Err)
 		default:
 			omitted = append(omitted, id)
-		}
-	}
-	for i, read := range inventory.Read(ctx, client.Azure(), ids, inventory.WithoutAddresses) { // for the request messages
-		if problems.Add(fleetdoc.Unlisted(ids[i].Name), read.Err); read.Err == nil {
-			specs = append(specs, exportedSpec(best[inventory.Key(ids[i])].Endpoint.Snapshot(), read.PrivateEndpoint))
 		}
 	}
 	return specs, omitted, problems.Err()
@@ -60,23 +49,6 @@ func connected(l endpoint.Listed) bool {
 	return l.Err == nil && endpoint.StateOf(l.Service, l.Endpoint.Snapshot()) == endpoint.StateActive
 }
 
-// generatedInterface matches the end of a network interface name that Azure chose (recorded).
-var generatedInterface = regexp.MustCompile(`\.nic\.[0-9a-f-]{36}$`)
-
-func exportedSpec(shown endpoint.EndpointSnapshot, e privatelink.PrivateEndpoint) endpoint.Spec {
-	c := shown.Connection
-	spec := endpoint.Spec{NodeGroup: c.NodeGroup, EndpointID: e.ID, SubnetID: e.SubnetID, PrivateIPAddress: cmp.Or(shown.PrivateIPAddress, c.PrivateIPAddress), Tags: maps.Clone(e.Tags)}
-	// Azure services keep their own data in tags that begin with "hidden-".
-	maps.DeleteFunc(spec.Tags, func(key, _ string) bool { return ownertag.Reserved(key) || strings.HasPrefix(key, "hidden-") })
-	if nic := locate.LastSegment(e.NetworkInterfaceID); !generatedInterface.MatchString(nic) {
-		spec.CustomNetworkInterfaceName = nic
-	}
-	if len(e.Connections) > 0 {
-		spec.RequestMessage = e.Connections[0].RequestMessage
-	}
-	return spec
-}
-
 // FileOf returns a fleet file for specs. Locations that all specs share become defaults.
 func FileOf(specs []endpoint.Spec) *fleetdoc.File {
 	f := &fleetdoc.File{}
@@ -85,6 +57,7 @@ func FileOf(specs []endpoint.Spec) *fleetdoc.File {
 		m := fleetdoc.Entry{
 			Endpoint: id.Name, Cluster: spec.NodeGroup.Cluster, NodeGroup: spec.NodeGroup.ID, Subscription: id.SubscriptionID, ResourceGroup: id.ResourceGroupName,
 			Subnet: subnet.String(), IP: spec.PrivateIPAddress, Message: spec.RequestMessage, NIC: spec.CustomNetworkInterfaceName, Tags: spec.Tags,
+			ApplicationSecurityGroups: spec.ApplicationSecurityGroupIDs,
 		}
 		if strings.EqualFold(subnet.SubscriptionID, id.SubscriptionID) && strings.EqualFold(subnet.ResourceGroupName, id.ResourceGroupName) {
 			m.Subnet = subnet.VirtualNetworkName + "/" + subnet.Name

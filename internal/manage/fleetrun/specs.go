@@ -3,6 +3,7 @@ package fleetrun
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
@@ -26,6 +27,7 @@ func (s settings) with(e fleetdoc.Entry) settings {
 	s.NodeGroup, s.Subscription = cmp.Or(e.NodeGroup, s.NodeGroup), cmp.Or(e.Subscription, s.Subscription)
 	s.ResourceGroup, s.Subnet = cmp.Or(e.ResourceGroup, s.ResourceGroup), cmp.Or(e.Subnet, s.Subnet)
 	s.Message, s.IP, s.NIC, s.MaxReplacements = cmp.Or(e.Message, s.Message), e.IP, e.NIC, e.MaxReplacements
+	s.SecurityGroups = slices.Concat(s.SecurityGroups, e.ApplicationSecurityGroups)
 	if len(s.Tags) == 0 {
 		s.Tags = e.Tags
 	} else {

@@ -146,6 +146,7 @@ func (n Names) Spec(d Defaults, w Properties, text string) (spec endpoint.Spec, 
 	spec.PrivateIPAddress, spec.RequestMessage, spec.CustomNetworkInterfaceName = w.IP, w.Message, w.NIC
 	spec.MaxReplacements, spec.Tags = w.MaxReplacements, maps.Clone(w.Tags)
 	spec.UpdateTags = w.UpdateTags
+	spec.ApplicationSecurityGroupIDs = securityGroupIDs(w.SecurityGroups, spec.EndpointID)
 	return spec, nil
 }
 
@@ -155,6 +156,7 @@ type Properties struct {
 	Tags                     map[string]string
 	MaxReplacements          int
 	UpdateTags               bool
+	SecurityGroups           []string // names or resource IDs
 }
 
 // Every command accepts the same forms of ENDPOINT: a resource ID, a name whose resource group

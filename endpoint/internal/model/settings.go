@@ -1,0 +1,78 @@
+package model
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// SettingsOf returns a spec with only the optional settings of a private endpoint. It omits the values that
+// Azure chose, and the tags that Azure services and fleets manage.
+func SettingsOf(azure privatelink.PrivateEndpoint) Spec {
+	spec := Spec{
+		Tags:                        maps.Clone(azure.Tags),
+		ApplicationSecurityGroupIDs: slices.Clone(azure.ApplicationSecurityGroupIDs),
+	}
+	maps.DeleteFunc(spec.Tags, func(name, _ string) bool {
+		return ownertag.Reserved(name) || strings.HasPrefix(name, "hidden-")
+	})
+	if azure.StaticIPAddress {
+		spec.PrivateIPAddress = azure.PrivateIPAddress
+	}
+	if !UniqueInterface(azure.NetworkInterfaceID) {
+		spec.CustomNetworkInterfaceName = LastSegment(azure.NetworkInterfaceID)
+	}
+	if len(azure.Connections) > 0 {
+		spec.RequestMessage = azure.Connections[0].RequestMessage
+	}
+	return spec
+}
+
+// LostSettings describes each existing setting that the spec of a replacement omits. A setting with a new
+// value is not lost, because the caller has chosen that value.
+func LostSettings(existing, replacement Spec) (lost []string) {
+	if existing.PrivateIPAddress != "" && replacement.PrivateIPAddress == "" {
+		lost = append(lost, "static IP address "+existing.PrivateIPAddress)
+	}
+	if existing.CustomNetworkInterfaceName != "" && replacement.CustomNetworkInterfaceName == "" {
+		lost = append(lost, "network interface name "+existing.CustomNetworkInterfaceName)
+	}
+	if existing.RequestMessage != "" && replacement.RequestMessage == "" {
+		lost = append(lost, "request message "+strconv.Quote(existing.RequestMessage))
+	}
+	for _, name := range Missing(slices.Sorted(maps.Keys(existing.Tags)), slices.Collect(maps.Keys(replacement.Tags))) {
+		lost = append(lost, "tag "+strconv.Quote(name+"="+existing.Tags[name]))
+	}
+	for _, id := range Missing(existing.ApplicationSecurityGroupIDs, replacement.ApplicationSecurityGroupIDs) {
+		lost = append(lost, "application security group "+id)
+	}
+	return lost
+}
+
+// Missing returns the wanted names or resource IDs that are not present. Like Azure, it ignores letter case.
+func Missing(wanted, present []string) (missing []string) {
+	seen := map[string]bool{}
+	for _, name := range present {
+		seen[strings.ToLower(name)] = true
+	}
+	for _, name := range wanted {
+		if key := strings.ToLower(name); !seen[key] {
+			seen[key] = true
+			missing = append(missing, name)
+		}
+	}
+	return missing
+}
+
+// trimmed returns a copy of pasted values without the characters around them, or nil if there are none.
+func trimmed(values []string) (result []string) {
+	for _, value := range values {
+		result = append(result, failure.Pasted(value))
+	}
+	return result
+}

@@ -1,0 +1,55 @@
+package planner_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+)
+
+func TestSettingWarnings(t *testing.T) {
+	t.Parallel()
+	const groups = "/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/network/providers/Microsoft.Network/applicationSecurityGroups/"
+	synctest.Test(t, func(t *testing.T) {
+		const field = `"manualPrivateLinkServiceConnections":`
+		w := fixture.New(t, fixture.Options{Transport: fixture.Rewrite(fixture.AzureHost, field, `"applicationSecurityGroups":[{"id":"`+groups+`db"}],`+field)})
+		w.Spec.Tags = map[string]string{"team": "billing", "hidden-link": "set by Azure"}
+		ep := w.Connect(t)
+		bare := ep.Spec()
+		bare.MaxReplacements = 1
+		changed := bare
+		changed.Tags = map[string]string{"TEAM": "sales"}
+		changed.ApplicationSecurityGroupIDs = []string{" " + strings.ToUpper(groups+"db"), groups + "web"}
+
+		check := func(name string, spec endpoint.Spec, want ...string) {
+			t.Helper()
+			plan, err := w.Client.Plan(t.Context(), spec, nil)
+			fixture.Check(t, err)
+			got := slices.DeleteFunc(plan.Warnings, func(warning string) bool {
+				return strings.HasPrefix(warning, "this plan is based on one read") || strings.HasPrefix(warning, "the tags in Azure differ")
+			})
+			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", name, diff)
+			}
+		}
+		check("working endpoint", bare)
+		check("another group for a working endpoint", changed,
+			"the endpoint is not in application security group "+groups+"web; groups apply only to a new endpoint, so attach it in Azure")
+		removal, err := w.Client.PlanDisconnect(t.Context(), changed, nil)
+		if err != nil || len(removal.Warnings) > 0 {
+			t.Errorf("PlanDisconnect: warnings %q, error %v", removal.Warnings, err)
+		}
+
+		fixture.Check(t, w.Sim.DisconnectConnection(w.Spec.EndpointID.String()))
+		check("replacement with new values", changed)
+		check("replacement without settings", bare,
+			`the replacement will lose the tag "team=billing" unless you specify it`,
+			"the replacement will lose the application security group "+groups+"db unless you specify it")
+	})
+}
