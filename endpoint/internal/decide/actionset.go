@@ -29,7 +29,8 @@ func (t *ActionSet) set(action model.Action, done bool) {
 			return
 		}
 		bit := uint32(1) << slices.IndexFunc(model.Actions, func(row model.ActionInfo) bool { return row.Action == action })
-		if t.others &^= bit; done {
+		t.others &^= bit
+		if done {
 			t.others |= bit
 		}
 	}

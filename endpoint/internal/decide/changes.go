@@ -52,12 +52,17 @@ func (c *Changes) Begin(action model.Action) {
 	}
 	switch action {
 	case model.ActionCreateEndpoint:
-		c.Replacing, c.Orphaned, c.Checked, c.Begun = false, "", "", ActionSet{Create: true}
+		c.Replacing = false
+		c.Orphaned = ""
+		c.Checked = ""
+		c.Begun = ActionSet{Create: true}
 	case model.ActionAccept:
-		c.Replacing, c.Begun = false, ActionSet{Create: c.Begun.Create, Accept: true}
+		c.Replacing = false
+		c.Begun = ActionSet{Create: c.Begun.Create, Accept: true}
 	case model.ActionUnregister, model.ActionDeleteEndpoint:
 		if !c.Replacing {
-			c.Replacing, c.Replaced = true, c.Replaced+1
+			c.Replacing = true
+			c.Replaced++
 		}
 		c.Begun.Create = c.Begun.Create && action == model.ActionUnregister
 		c.Begun.Accept = c.Begun.Accept && action != model.ActionUnregister // a successor needs its own acceptance
@@ -81,7 +86,8 @@ func (c *Changes) BeginUnregister(now Situation) {
 	if c.Begun.Remove {
 		return
 	}
-	c.Orphaned, c.Checked = now.Endpoint.Connection.ID, InterfaceKey(now.Endpoint)
+	c.Orphaned = now.Endpoint.Connection.ID
+	c.Checked = InterfaceKey(now.Endpoint)
 	if now.Defect() == model.DefectOutdated {
 		c.Checked = InterfaceKey(model.EndpointSnapshot{}) // the registration's own endpoint is gone
 	}
@@ -92,7 +98,9 @@ func (c *Changes) BeginDelete(now Situation) {
 	e := now.Endpoint
 	pending := e.ConnectionStatus == privatelink.ConnectionStatusPending || e.Connection.Status == model.StatusPending
 	mayBeRecreated := e.Connection.Status == model.StatusFailed || now.Retired() || c.Begun.Unregister
-	c.Orphaned, c.Checked, c.Succeeded = e.Connection.ID, InterfaceKey(e), false
+	c.Orphaned = e.Connection.ID
+	c.Checked = InterfaceKey(e)
+	c.Succeeded = false
 	c.Unproven = pending || mayBeRecreated || !e.Connection.Status.Registered()
 	c.Begin(model.ActionDeleteEndpoint)
 }
@@ -104,7 +112,10 @@ func (c *Changes) AllowRetry(action model.Action) { c.Begun.set(action, false) }
 func (c *Changes) DoubtDeletion() { c.Unproven = true }
 
 // ProveDeletion records that Azure has reported the success of the run's deletion.
-func (c *Changes) ProveDeletion() { c.Succeeded, c.Unproven = true, false }
+func (c *Changes) ProveDeletion() {
+	c.Succeeded = true
+	c.Unproven = false
+}
 
 // ExpectRegistration records that one list without a registration is not enough for Unregister.
 func (c *Changes) ExpectRegistration() { c.MayBeRegistered = true }
@@ -112,14 +123,19 @@ func (c *Changes) ExpectRegistration() { c.MayBeRegistered = true }
 // NoteFailure records why the operation of the last change failed. A process that resumes a run cannot
 // poll the operation and must decide the same, so a resumable run keeps only the text.
 func (c *Changes) NoteFailure(err error, resumable bool) {
-	if c.Failure = errs.Save(err); resumable {
-		c.Failure.Is, c.Failure.Cause = nil, nil
+	c.Failure = errs.Save(err)
+	if resumable {
+		c.Failure.Is = nil
+		c.Failure.Cause = nil
 	}
 }
 
 // NoteNothingToDelete records that neither a deletion nor the next read found the private endpoint.
 // Another client has deleted it, or both responses are wrong. Repeated reads will show which.
-func (m *Memory) NoteNothingToDelete() { m.Begun.Remove, m.Unproven = !m.Shown, true }
+func (m *Memory) NoteNothingToDelete() {
+	m.Begun.Remove = !m.Shown
+	m.Unproven = true
+}
 
 // NoteDeletion records a deletion that a cloud has not rejected. If err is not nil, its outcome is unknown.
 func (s *State) NoteDeletion(action model.Action, err error) {
@@ -135,7 +151,9 @@ func (s *State) NoteSent(g Goal, action model.Action, retried bool) {
 	// The retry may have found nothing, because the read showed an earlier registration.
 	switch unsure := retried && action == model.ActionUnregister; {
 	case unsure && g.OnlyUnregisters():
-		s.MayBeRegistered, s.Begun.Unregister = true, false // Unregister confirms only a deletion that it has not begun
+		// Unregister confirms only a deletion that it has not begun.
+		s.MayBeRegistered = true
+		s.Begun.Unregister = false
 	case unsure:
 		s.Unproven = true
 	case (action == model.ActionCreateEndpoint || action == model.ActionAccept) && s.Begun.Has(action):
@@ -158,5 +176,9 @@ func (s State) Changed() bool { return s.Begun != ActionSet{} || s.Deleted != Ac
 // MidReplacement reports whether a run that connects may have deleted something and has not replaced it yet.
 // A run that follows a failure or a changed spec knows that only from its history.
 func (s State) MidReplacement() bool {
-	return s.Replacing || s.Deleted != ActionSet{} && !s.Begun.Create && !s.Begun.Accept
+	replaced := s.Begun.Create || s.Begun.Accept
+	if s.Deleted != (ActionSet{}) && !replaced {
+		return true
+	}
+	return s.Replacing
 }

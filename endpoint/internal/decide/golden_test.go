@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"text/tabwriter"
@@ -19,6 +20,16 @@ import (
 )
 
 var update = flag.Bool("update", false, "rewrite the golden table of decisions; read the difference before you commit it")
+
+var defaults = Timing{ConfirmAfter: DefaultConfirmAfter}
+
+const legend = `What each blocking call does next, for each state of Azure and TiDB Cloud, with default options.
+A decision is followed by how long reads must confirm it, and by the rule in wait.go that says so.
+An error is named by its sentinel. Everything else fits the spec, and the cluster is ACTIVE.
+The tables after "nothing has been begun" list only the rows that differ from it.
+
+== rules, of which the first match applies
+`
 
 // verb is a column of the table: what a method does next.
 type verb struct {
@@ -38,7 +49,10 @@ func TestDecisions(t *testing.T) {
 		{"Accept", Accepting(), 0}, {"WaitUntilActive", Awaiting(), 0}, {"Disconnect", Disconnecting(), 0},
 	}
 	var b bytes.Buffer
-	b.WriteString("What each verb does next, by what Azure and TiDB Cloud show. A * takes six looks over ConfirmAfter.\nAn error is named by its sentinel. Everything else fits the spec, and the cluster is ACTIVE.\nBelow the first table stand the lines that differ from it.\n")
+	b.WriteString(legend)
+	for _, rule := range append(slices.Clone(waitRules), harmless) {
+		fmt.Fprintf(&b, "%-23s %-6v %s\n", rule.name, defaults.duration(rule.wait), rule.reason)
+	}
 	plain := map[combination]string{}
 	for i, section := range []struct {
 		title  string
@@ -119,8 +133,9 @@ func decisionsOf(verbs []verb, shown combination, change change) string {
 
 // decided returns a decision as the table shows it.
 func decided(goal Goal, spec model.Spec, now Situation) string {
-	action, err := goal.Decide(spec, now)
-	text := string(action)
+	now.Blocking = true
+	p, err := goal.propose(spec, defaults, Observation{Situation: now})
+	text := string(p.action)
 	if err != nil {
 		text = "error"
 		for name, sentinel := range errs.Sentinels() {
@@ -129,10 +144,8 @@ func decided(goal Goal, spec model.Spec, now Situation) string {
 			}
 		}
 	}
-	if goal.doubtful(now, action, err) {
-		text += " *"
-	}
-	return text
+	rule := p.rule()
+	return fmt.Sprintf("%s %v %s", text, defaults.duration(rule.wait), rule.name)
 }
 
 // combination is what both clouds can show of one endpoint; "" is nothing.

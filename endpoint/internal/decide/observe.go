@@ -8,24 +8,37 @@ import (
 // ObserveDeletions updates what the run knows about its deletions, and ends a replacement that they no longer belong to.
 // Set retired if the client has just tried to delete the registration that the read shows.
 func (s *State) ObserveDeletions(g Goal, now Situation, retired bool) {
-	e, replacing := now.Endpoint, g.Keeps && s.Replacing
+	e := now.Endpoint
+	replacing := g.Keeps && s.Replacing
 	if replacing && s.foundSuccessor(e, retired) {
-		s.Changes, s.Deleted = Changes{Replaced: s.Replaced}, ActionSet{} // deleting it would be another replacement
+		// Deleting it would be another replacement.
+		s.Changes = Changes{Replaced: s.Replaced}
+		s.Deleted = ActionSet{}
 		return
 	}
 	if !now.Retired() {
-		// A deletion with an unknown outcome was not carried out if its target is still there when reads
-		// can no longer be stale. A newer endpoint with the same name is not that target.
-		newer := s.Paired.Outdated(e) || s.Checked != "" && s.Checked != InterfaceKey(e)
-		if !s.Begun.Remove && e.ProvisioningState != "" && e.ProvisioningState != privatelink.ProvisioningStateDeleting && !newer {
-			s.Deleted.Remove = false
-		}
-		if !s.Begun.Unregister && e.Connection.Status.Registered() && (s.Orphaned == "" || s.Orphaned == e.Connection.ID) {
-			s.Deleted.Unregister = false
-		}
+		s.forgetIneffectiveDeletions(e)
 	}
-	if replacing && s.Deleted == (ActionSet{}) && !s.Begun.Remove && !s.Begun.Unregister {
-		s.Replacing, s.Replaced = false, s.Replaced-1 // nothing was deleted, so the current spec decides again
+	deleting := s.Deleted != ActionSet{} || s.Begun.Remove || s.Begun.Unregister
+	if replacing && !deleting {
+		// Nothing was deleted, so the current spec decides again.
+		s.Replacing = false
+		s.Replaced--
+	}
+}
+
+// forgetIneffectiveDeletions forgets each deletion with an unknown outcome whose target is still there.
+// The read must be too late to be stale.
+func (s *State) forgetIneffectiveDeletions(e model.EndpointSnapshot) {
+	remains := e.ProvisioningState != "" && e.ProvisioningState != privatelink.ProvisioningStateDeleting
+	sameInterface := s.Checked == "" || s.Checked == InterfaceKey(e)
+	sameEndpoint := sameInterface && !s.Paired.Outdated(e)
+	if !s.Begun.Remove && remains && sameEndpoint {
+		s.Deleted.Remove = false
+	}
+	sameRegistration := s.Orphaned == "" || s.Orphaned == e.Connection.ID
+	if !s.Begun.Unregister && e.Connection.Status.Registered() && sameRegistration {
+		s.Deleted.Unregister = false
 	}
 }
 
@@ -33,14 +46,18 @@ func (s *State) ObserveDeletions(g Goal, now Situation, retired bool) {
 // that the run may have deleted.
 func (s *State) foundSuccessor(e model.EndpointSnapshot, retired bool) bool {
 	deleted := s.Deleted != ActionSet{} && s.Checked != ""
+	otherInterface := e.NetworkInterfaceID != "" && InterfaceKey(e) != s.Checked
 	switch {
 	case e.ProvisioningState == "":
 		return false
-	case deleted && model.Dead(e.ConnectionStatus) && e.NetworkInterfaceID != "" && InterfaceKey(e) != s.Checked:
+	case deleted && otherInterface && model.Dead(e.ConnectionStatus):
 		return true
+	case retired, !e.Connection.Status.Registered():
+		return false
+	case s.Begun.Unregister && !s.Begun.Remove:
+		return true // registered again since the run deleted the registration
 	}
-	current := e.Connection.Status.Registered() && !retired
-	return current && (s.Begun.Unregister && !s.Begun.Remove || deleted && e.Connection.ID != s.Orphaned)
+	return deleted && e.Connection.ID != s.Orphaned
 }
 
 // ForgetDeletions forgets the deletions of a failed call if the clouds now have a successor of what

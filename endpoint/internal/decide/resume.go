@@ -23,7 +23,9 @@ func (m *Memory) NoteRecheck() { m.Unsure = m.Unsure && m.ReadFailed() }
 // Suspend returns the memory for a later call that reads the outcome of action before it changes anything.
 // The caller counts failed reads across calls, and passes the count to [Memory.Resume].
 func (m Memory) Suspend(action model.Action) Memory {
-	m.Action, m.Unsure, m.Trouble = action, false, Doubt{}
+	m.Action = action
+	m.Unsure = false
+	m.Trouble = Doubt{}
 	return m
 }
 
@@ -32,7 +34,8 @@ func (m Memory) Suspend(action model.Action) Memory {
 func (m *Memory) Resume(failedReads Doubt, saved, due, now time.Time) Doubt {
 	m.Trouble = failedReads
 	m.AdjustClock(saved, due, now)
-	failedReads, m.Trouble = m.Trouble, Doubt{}
+	failedReads = m.Trouble
+	m.Trouble = Doubt{}
 	return failedReads
 }
 
@@ -40,11 +43,17 @@ func (m *Memory) Resume(failedReads Doubt, saved, due, now time.Time) Doubt {
 func (m *Memory) AssumeShown(shown bool) { m.Shown = shown }
 
 // InheritRemoval takes over what an interrupted Disconnect knew about the endpoint, but not its progress.
-func (s *State) InheritRemoval(earlier State) { s.Shown, s.History = earlier.Shown, earlier.History }
+func (s *State) InheritRemoval(earlier State) {
+	s.Shown = earlier.Shown
+	s.History = earlier.History
+}
 
 // ContinueRemoval takes over the changes and the confirmations of an interrupted Disconnect.
 func (s *State) ContinueRemoval(earlier State) {
-	s.Doubt, s.Refused, s.Changes, s.ReadOnly = earlier.Doubt, earlier.Refused, earlier.Changes, earlier.ReadOnly
+	s.Doubt = earlier.Doubt
+	s.Refused = earlier.Refused
+	s.Changes = earlier.Changes
+	s.ReadOnly = earlier.ReadOnly
 }
 
 // AfterSuccess returns what the next call must know about a run that has reached its goal. If the tags
@@ -72,7 +81,9 @@ func (m Memory) AfterFailure(err error, t Timing, now time.Time) Memory {
 		return next
 	}
 	next.Begun = ActionSet{Remove: m.Begun.Remove, Unregister: m.Begun.Unregister}
-	next.Orphaned, next.Checked, next.Unproven = m.Orphaned, m.Checked, m.Unproven
+	next.Orphaned = m.Orphaned
+	next.Checked = m.Checked
+	next.Unproven = m.Unproven
 	if m.Doubt.Confirmed(t.ConfirmAfter, now) {
 		next.Doubt = m.Doubt.Settled()
 	}
@@ -85,8 +96,10 @@ func (m Memory) AfterFailure(err error, t Timing, now time.Time) Memory {
 // MigrateChanges returns the changes of a release that saved only a list of actions.
 func MigrateChanges(begun []model.Action, repeated int) (c Changes, recreated bool) {
 	c = Changes{Begun: setOf(begun), Repeated: repeated}
-	if recreated = c.MigrateRecreation(); c.Begun.Unregister || c.Begun.Remove {
-		c.Replacing, c.Replaced = true, 1
+	recreated = c.MigrateRecreation()
+	if c.Begun.Unregister || c.Begun.Remove {
+		c.Replacing = true
+		c.Replaced = 1
 	}
 	return c, recreated
 }
@@ -105,13 +118,15 @@ func (c *Changes) MigrateRecreation() bool {
 func (m *Memory) AdjustClock(saved, due, now time.Time) {
 	var ahead, idle time.Duration
 	if !saved.IsZero() {
-		ahead, idle = max(0, saved.Sub(now)), max(0, now.Sub(model.Later(saved, due)))
+		ahead = max(0, saved.Sub(now))
+		idle = max(0, now.Sub(model.Later(saved, due)))
 	}
 	for _, d := range []*Doubt{&m.Doubt, &m.Refused, &m.Trouble, &m.Busy} {
 		if d.Since.IsZero() && d.Looks >= ConfirmReads {
 			continue // see [Doubt.Settled]
 		}
-		if d.Since = d.Since.Add(idle - ahead); d.IsZero() || d.Since.After(now) {
+		d.Since = d.Since.Add(idle - ahead)
+		if d.IsZero() || d.Since.After(now) {
 			*d = Doubt{}
 		}
 	}

@@ -14,7 +14,8 @@ func (m *Memory) RetryRead(err error, t Timing, now time.Time) bool {
 		m.Trouble.Since = now
 	}
 	m.Trouble.Looks++
-	m.Trouble.Conclusion, m.Trouble.Err = failure.Plainly(err), err
+	m.Trouble.Conclusion = failure.Plainly(err)
+	m.Trouble.Err = err
 	return !m.Trouble.Confirmed(t.ConfirmAfter, now)
 }
 
@@ -23,7 +24,8 @@ func (m *Memory) RetryChange(action model.Action, err error, service model.Servi
 	m.Refused.Add(string(action), now)
 	m.Refused.Err = err
 	if action == model.ActionAccept && m.Refused.Looks > 1 && model.ClusterChanging(service.ClusterState) {
-		m.Held, m.Refused = true, Doubt{}
+		m.Held = true
+		m.Refused = Doubt{}
 		return true
 	}
 	return !m.Refused.Confirmed(t.retryFor(*m), now)
@@ -41,7 +43,7 @@ func (m *Memory) RetryOperation(action model.Action, err error, t Timing, now ti
 
 // RetryPause returns how long to wait after a rejected request, before the read that precedes the retry.
 func (d Doubt) RetryPause(t Timing, now time.Time) time.Duration {
-	pause := d.pauseWithin(t.discovery(), t.ConfirmAfter, now)
+	pause := d.pauseWithin(t.duration(discoveryWait), t.ConfirmAfter, now)
 	if errs.NameTaken(d.Err) {
 		pause = t.Clock.Real(nameAgain)
 	}

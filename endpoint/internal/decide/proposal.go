@@ -1,0 +1,80 @@
+package decide
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+)
+
+// proposal is a decision that may need confirmation, with everything that [waitRules] depend on.
+type proposal struct {
+	Observation
+	goal     Goal
+	action   model.Action // ActionNone ends the run
+	fails    bool         // the run would end with an error
+	failFast bool
+}
+
+// propose returns the goal's decision, and the error with which it would end the run.
+func (g Goal) propose(spec model.Spec, t Timing, now Observation) (proposal, error) {
+	action, err := g.Decide(spec, now.Situation)
+	return proposal{Observation: now, goal: g, action: action, fails: err != nil, failFast: t.FailFast}, err
+}
+
+// Confirmation returns how long the run's current decision must be confirmed, and reports whether
+// FailFast would shorten that.
+func (g Goal) Confirmation(spec model.Spec, t Timing, now Observation) (span time.Duration, failFastHelps bool) {
+	p, _ := g.propose(spec, t, now)
+	span = t.duration(p.rule().wait)
+	p.failFast = true
+	return cmp.Or(span, t.ConfirmAfter), t.duration(p.rule().wait) < span
+}
+
+// canFailFast reports whether an error rests only on what the clouds show, and the run has nothing to finish.
+func (p proposal) canFailFast() bool {
+	if !p.Blocking || p.goal.EndpointNeverSeen {
+		return false
+	}
+	return !p.recentlyChanged() && !p.goal.incomplete(p.Situation)
+}
+
+// plainRemoval reports whether one blocking call removes an endpoint that the caller knows, with an API key
+// that can see the cluster and change its registrations. Only such a removal shortens a confirmation.
+func (p proposal) plainRemoval() bool {
+	if p.goal.EndpointNeverSeen || p.clusterMissing() || p.ReadOnly {
+		return false
+	}
+	return p.goal.Removes && p.Blocking
+}
+
+// claimsEndpoint reports whether the decision treats the private endpoint as the caller's.
+func (p proposal) claimsEndpoint() bool {
+	if p.action == model.ActionNone {
+		return p.approved()
+	}
+	return p.action == model.ActionDeleteEndpoint || p.action == model.ActionAccept
+}
+
+// treatsAsWorking reports whether the run would succeed without reading the registration again. That
+// includes a ready endpoint that only needs a tag update or a wait for Azure.
+func (p proposal) treatsAsWorking() bool { return p.action == model.ActionNone || p.ready() }
+
+// awaitsHost reports whether the run has reached its goal except for the host name. A periodic check of
+// a ready endpoint does not wait, because it would wait again each time.
+func (p proposal) awaitsHost() bool {
+	if p.action != model.ActionNone || p.Endpoint.Connection.Host != "" {
+		return false
+	}
+	wasIdle := p.Action == "" || p.Action == model.ActionNone
+	periodic := wasIdle && !p.Blocking
+	return p.goal.needsHost && !p.goal.Plans && !periodic
+}
+
+// deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.
+func (p proposal) deletedEverything() bool {
+	if p.Unproven || !p.Begun.Unregister {
+		return false
+	}
+	return p.Begun.Remove || p.goal.RegistrationOnly
+}
