@@ -112,13 +112,10 @@ func (g Goal) TrustsOperation(now Situation) bool {
 }
 
 // removalProven reports whether Azure has reported the success of the run's deletion, and the run has
-// either deleted the registration or seen that there was none.
+// seen that there was no registration to delete.
 func (s Situation) removalProven() bool {
-	if !s.Succeeded || s.Unproven {
-		return false
-	}
 	onlyDiscovered := s.Orphaned != "" && !s.JustAccepted // the entry has disappeared with the endpoint
-	return s.Begun.Unregister || onlyDiscovered
+	return s.Succeeded && !s.Unproven && onlyDiscovered
 }
 
 // undiscovered reports whether a cloud has yet to notice the endpoint that the run has created. Either

@@ -41,6 +41,7 @@ func otherTarget(_ *model.Spec, s *Situation)     { s.Endpoint.ServiceID = servi
 func byAlias(_ *model.Spec, s *Situation)         { s.Endpoint.ServiceID = ServiceAlias }
 func wrongSubnet(_ *model.Spec, s *Situation)     { s.Endpoint.SubnetID = subnet("other") }
 func noAddress(_ *model.Spec, s *Situation)       { s.Endpoint.PrivateIPAddress = "" }
+func noInterface(_ *model.Spec, s *Situation)     { s.Endpoint.NetworkInterfaceID = "" }
 func noHost(_ *model.Spec, s *Situation)          { s.Endpoint.Connection.Host = "" }
 func withMessage(_ *model.Spec, s *Situation)     { s.Endpoint.Connection.Message = "any" }
 func newRegistration(_ *model.Spec, s *Situation) { s.Endpoint.Connection.ID = "4" }

@@ -98,6 +98,11 @@ func TestLedger(t *testing.T) {
 			steps: []step{adopt, {spec: b, subnet: "b", nic: "n0"}},
 			want:  "g1/b/n0/, g1/a/n1/r1", pinned: "g1/b/n0/, g1/a/n1/r1 pinned to n1",
 		},
+		"the same interface name after an edit": {
+			steps: []step{adopt, {spec: b, subnet: "b", nic: "n1"}},
+			want:  "g1/b/n1/, g1/a/n1/r1", pinned: "g1/b/n1/, g1/a/n1/r1 pinned to n1",
+		},
+		"a rename keeps the former name":     {steps: []step{adopt, {spec: renamed(a), subnet: "a", nic: "n2", created: true}}, want: "g1/a/n2/, g1/a/n1/r1"},
 		"a move keeps the former node group": {steps: []step{adopt, {spec: moved, subnet: "a", nic: "n2", created: true}}, want: "g2/a/n2/, g1/a/n1/r1"},
 	} {
 		var plain, pinned Ledger
