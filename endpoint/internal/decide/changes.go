@@ -22,6 +22,9 @@ type Changes struct {
 	Unproven bool `json:",omitempty"`
 	// Succeeded means that Azure's operation has proved the deletion. See [Goal.TrustsOperation].
 	Succeeded bool `json:"-"`
+	// ConfirmedMissing means that Azure showed no private endpoint while the run confirmed the deletion of
+	// the registration, and has shown none since.
+	ConfirmedMissing bool `json:",omitempty"`
 	// MayBeRegistered means that Unregister must confirm a list without a registration. Such a run is never saved.
 	MayBeRegistered bool `json:"-"`
 	// Replacing means that the endpoint is being deleted in order to be created again.
@@ -88,6 +91,7 @@ func (c *Changes) BeginUnregister(now Situation) {
 	}
 	c.Orphaned = now.Endpoint.Connection.ID
 	c.Checked = InterfaceKey(now.Endpoint)
+	c.ConfirmedMissing = !now.inAzure()
 	if now.Defect() == model.DefectOutdated {
 		c.Checked = InterfaceKey(model.EndpointSnapshot{}) // the registration's own endpoint is gone
 	}
@@ -131,10 +135,11 @@ func (c *Changes) NoteFailure(err error, resumable bool) {
 }
 
 // NoteNothingToDelete records that neither a deletion nor the next read found the private endpoint.
-// Another client has deleted it, or both responses are wrong. Repeated reads will show which.
+// If Azure has shown it, another client has deleted it or both responses are wrong, and repeated reads
+// will show which. Otherwise, reads have already confirmed that it is missing.
 func (m *Memory) NoteNothingToDelete() {
 	m.Begun.Remove = !m.Shown
-	m.Unproven = true
+	m.Unproven = m.Unproven || m.Shown
 }
 
 // NoteDeletion records a deletion that a cloud has not rejected. If err is not nil, its outcome is unknown.

@@ -66,6 +66,11 @@ func TestDecisions(t *testing.T) {
 			s.Orphaned = s.Endpoint.Connection.ID
 		}},
 		{"the run has deleted its registration", func(_ *model.Spec, s *Situation) { s.Begin(model.ActionUnregister) }},
+		{"the run has deleted a registration without a private endpoint", func(_ *model.Spec, s *Situation) {
+			if !s.inAzure() {
+				s.BeginUnregister(*s)
+			}
+		}},
 		{"the registered address is another one", func(_ *model.Spec, s *Situation) {
 			if s.Endpoint.Connection.ID != "" {
 				s.Endpoint.Connection.PrivateIPAddress = "10.0.0.9"

@@ -73,8 +73,12 @@ func (p proposal) awaitsHost() bool {
 
 // deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.
 func (p proposal) deletedEverything() bool {
-	if p.Unproven || !p.Begun.Unregister {
-		return false
-	}
-	return p.Begun.Remove || p.goal.RegistrationOnly
+	azureDone := p.Begun.Remove || p.goal.RegistrationOnly
+	return azureDone && p.Begun.Unregister && !p.Unproven
+}
+
+// deletedLeftover reports whether the run has deleted the registration of a private endpoint that it had
+// confirmed to be missing, and does not doubt that deletion.
+func (p proposal) deletedLeftover() bool {
+	return p.ConfirmedMissing && p.Begun.Unregister && !p.Unproven
 }

@@ -54,6 +54,7 @@ func readOnly(_ *model.Spec, s *Situation)        { s.ReadOnly = true }
 func serviceMissing(_ *model.Spec, s *Situation)  { s.ServiceGone = true }
 func pairedGone(_ *model.Spec, s *Situation)      { s.Pair(model.Pairing{Registration: "3", Gone: true}) }
 func proven(_ *model.Spec, s *Situation)          { s.ProveDeletion() }
+func nothingToDelete(_ *model.Spec, s *Situation) { s.NoteNothingToDelete() }
 func doubted(_ *model.Spec, s *Situation)         { s.DoubtDeletion() }
 func expected(_ *model.Spec, s *Situation)        { s.ExpectRegistration() }
 

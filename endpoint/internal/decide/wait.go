@@ -216,6 +216,13 @@ var waitRules = []waitRule{
 		reason: "The run has itself deleted everything that it must remove.",
 	},
 	{
+		name:   "removed-leftover",
+		action: model.ActionNone,
+		when:   func(p proposal) bool { return p.goal.Removes && p.deletedLeftover() },
+		wait:   noWait,
+		reason: "The confirmation before the registration was deleted has also shown that the private endpoint is gone.",
+	},
+	{
 		name:   "removal-proven",
 		action: model.ActionNone,
 		when:   func(p proposal) bool { return p.plainRemoval() && p.removalProven() },

@@ -155,8 +155,13 @@ var waitCases = map[string]map[string]struct {
 		"accepted": {goal: Accepting(), given: all(justDeleted, status(model.StatusPending))},
 	},
 	"removed-by-run 0s": {
-		"both sides": {goal: Disconnecting(), given: all(began(remove, unregister), nowhere, justDeleted)},
-		"leftover":   {goal: CleaningUp(), given: all(goneInAzure, began(unregister), nowhere)},
+		"never found": {goal: Disconnecting(), given: all(goneInAzure, began(remove), nothingToDelete, began(unregister), nowhere)},
+		"both sides":  {goal: Disconnecting(), given: all(began(remove, unregister), nowhere, justDeleted)},
+		"leftover":    {goal: CleaningUp(), given: all(goneInAzure, began(unregister), nowhere)},
+	},
+	"removed-leftover 0s": {
+		"blocking":  {goal: Disconnecting(), given: all(goneInAzure, began(unregister), nowhere)},
+		"saved run": {goal: Disconnecting(), given: all(goneInAzure, began(unregister), nowhere, saved)},
 	},
 	"removal-proven 0s": {
 		"discovered": {goal: Disconnecting(), given: all(discovered, began(remove), proven, nowhere)},
@@ -166,6 +171,9 @@ var waitCases = map[string]map[string]struct {
 		"no result of the operation": {goal: Disconnecting(), given: all(began(remove), nowhere)},
 		"deletion in doubt":          {goal: Disconnecting(), given: all(began(remove, unregister), proven, doubted, nowhere)},
 		"endpoint vanished":          {goal: Disconnecting(), given: all(rejected, began(unregister), nowhere)},
+		"leftover, response lost":    {goal: Disconnecting(), given: all(goneInAzure, lost(unregister), nowhere)},
+		"leftover, in doubt":         {goal: Disconnecting(), given: all(goneInAzure, began(unregister), doubted, nowhere)},
+		"shown, then not found":      {goal: Disconnecting(), given: all(shownBefore, began(remove), nothingToDelete, goneInAzure, began(unregister), nowhere)},
 		"never listed":               {goal: Disconnecting(), given: all(unregistered, began(remove), proven, nowhere)},
 		"just accepted":              {goal: Disconnecting(), given: all(discovered, began(remove), proven, nowhere, justAccepted)},
 		"saved run":                  {goal: Disconnecting(), given: all(discovered, began(remove), proven, nowhere, saved)},
@@ -216,5 +224,21 @@ func TestEveryWaitRuleHasACase(t *testing.T) {
 		if len(waitCases[nameAndDuration(rule)]) == 0 {
 			t.Errorf("waitCases has no situation for %s", nameAndDuration(rule))
 		}
+	}
+}
+
+func TestEndpointThatAppearsIsNoLongerConfirmedMissing(t *testing.T) {
+	t.Parallel()
+	_, gone := given(goneInAzure, began(unregister), nowhere)
+	spec, appeared := given(status(model.StatusDeleting))
+	m := gone.Memory
+	for _, now := range []Situation{appeared, gone} {
+		var err error
+		if m, _, err = Next(Disconnecting(), spec, defaults, m, Observation{now, Outcome{Looked: true}, epoch}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if m.Action != model.ActionConfirm {
+		t.Errorf("got %s, want a confirmation", m.Action)
 	}
 }

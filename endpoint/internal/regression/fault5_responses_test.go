@@ -452,7 +452,7 @@ func TestContinuedDisconnectFindsANewRegistrationAfterOneIncompleteList(t *testi
 		code       endpoint.Code
 		clouds     string
 	}{
-		"complete lists":      {code: endpoint.CodeTimeout},
+		"complete lists":      {},
 		"one incomplete list": {true, endpoint.CodeChangeNotApplied, "tidb: ACTIVE"},
 	} {
 		bubble(t, name, func(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// Disconnect deletes a leftover registration and then confirms that its endpoint, which was deleted an
-// hour ago, is gone. Meanwhile a neighbor connects the name with another IP address. The caller may not
+// Disconnect deletes a leftover registration, loses the response, and so confirms again that everything
+// is gone. Meanwhile a neighbor connects the name with another IP address. The caller may not
 // read network interfaces, but the neighbor's registration shows that address, so its endpoint must stay.
 func TestDisconnectOfALeftoverSparesANeighborWithAnotherAddress(t *testing.T) {
 	t.Parallel()
@@ -25,7 +25,7 @@ func TestDisconnectOfALeftoverSparesANeighborWithAnotherAddress(t *testing.T) {
 			w.deleteInAzure(spec.EndpointID)
 			time.Sleep(time.Hour)
 
-			client := w.withoutInterfaces()
+			client := w.process(w.on(readsInterface).respond(azureDenied), w.on(toTiDB, deletes).once().replace(connectionReset))
 			done := make(chan error, 1)
 			go func() { done <- client.Disconnect(t.Context(), spec, nil) }()
 			for w.stateOf(leftover) == "ACTIVE" || w.stateOf(leftover) == "DELETING" {

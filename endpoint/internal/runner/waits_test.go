@@ -211,6 +211,47 @@ func TestEverydayCalls(t *testing.T) {
 	}
 }
 
+// One confirmation takes two minutes, and TiDB Cloud needs another to delete the registration.
+func TestLeftoverRegistrationIsConfirmedOnce(t *testing.T) {
+	t.Parallel()
+	removers := fixture.Removers()
+	removers["ReconcileDisconnect"] = func(ctx context.Context, w *fixture.Clouds) error {
+		var options endpoint.ReconcileOptions
+		for {
+			step, err := w.Client.ReconcileDisconnect(ctx, w.Spec, &options)
+			if err != nil || step.Action == endpoint.ActionNone {
+				return err
+			}
+			options.State = step.State
+			time.Sleep(step.After)
+		}
+	}
+	for name, remove := range removers {
+		limit := 3*time.Minute + 15*time.Second
+		if name == "StepFleet" {
+			limit += 30 * time.Second // its members wait for a shared read
+		}
+		for variant, options := range map[string]fixture.Options{
+			"with a message":    {},
+			"without a message": {Transport: fixture.Rewrite(fixture.TiDBHost, `"message"`, `"other"`)},
+		} {
+			t.Run(name+" "+variant, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					w := fixture.New(t, options)
+					w.Connect(t)
+					w.DeleteInAzure(t, true)
+					start := time.Now()
+					fixture.Check(t, remove(t.Context(), w))
+					if took := time.Since(start); took < 3*time.Minute || took > limit {
+						t.Errorf("took %v, want 3m0s to %v", took, limit)
+					}
+					w.WantDisconnected(t)
+				})
+			})
+		}
+	}
+}
+
 // A call waits for what a cloud does not show yet, for a bounded time. FailFast does not shorten that.
 func TestLateClouds(t *testing.T) {
 	t.Parallel()
