@@ -22,7 +22,7 @@ func TestEarlierAddresses(t *testing.T) {
 		"#/networking":                         {"1 of 4 endpoints works", "discovered"},
 		"#/networking/new":                     {"Which cluster do you want to connect to?", "discovered"},
 		"#/networking/new//" + id:              {"active is ready for connections", "active"},
-		"#/faults":                             {"Return an error", "Take Azure down"},
+		"#/faults":                             {"Return error 503", "Take Azure down"},
 		"#/nothing-of-this/kind":               {"kind was not found", "discovered"},
 		"#/endpoints/active?only=good&text=10": {"active is ready for connections", "active"},
 	} {

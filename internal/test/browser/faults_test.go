@@ -84,3 +84,30 @@ func TestEveryFault(t *testing.T) {
 	b.sees("Dropped 0 connections")
 	b.quiet()
 }
+
+func TestActiveFaultsAreVisibleFromEveryView(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.connect("pe", w.cluster, "")
+	w.must(w.sim.InjectFault(simulator.Fault{Method: "GET", Status: 429, Skip: 1, Times: 3}))
+	w.must(w.sim.InjectFault(simulator.Fault{Method: "PUT", Status: 403, Code: "RequestDisallowedByPolicy"}))
+	w.must(w.sim.InjectFault(simulator.Fault{Method: "DELETE", Later: true}))
+	b := open(t, w.page(""))
+	for _, width := range []int64{1440, 390} {
+		b.looks(width, 900, "light")
+		for _, fragment := range []string{"#/endpoints", "#/endpoints/pe", "#/new", "#/timeline", "#/faults"} {
+			b.load(w.page(fragment))
+			b.sees("Return error 429")
+			b.click("+2 more") // fails if a panel covers the link
+			b.verdict("Return error 429")
+		}
+	}
+	b.sees("Return error 403 (RequestDisallowedByPolicy)")
+	b.sees("Fail the operation")
+	b.sees("Applies to the next 3 requests: GET, after skipping 1.")
+	for range 2 {
+		w.post("requests", `{"method":"GET","path":"/subscriptions?api-version=2022-12-01"}`)
+	}
+	b.sees("Applies to the next 2 requests: GET.")
+	b.quiet()
+}

@@ -95,6 +95,7 @@ func TestPhone(t *testing.T) {
 	b.run(emulation.SetDeviceMetricsOverride(390, 844, 1, false))
 	covered := `document.querySelector('.panel').checkVisibility({visibilityProperty: true})`
 	b.until(names + `.length === 4 && !` + covered)
+	b.sees("1 of 4 broken")
 	b.click("rejected")
 	b.until(covered)
 	b.verdict("Clients cannot connect through rejected")

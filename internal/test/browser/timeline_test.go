@@ -1,6 +1,8 @@
 package browser
 
 import (
+	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"strings"
@@ -100,11 +102,76 @@ func TestFailuresAreTold(t *testing.T) {
 	}
 	b := open(t, w.page("#/timeline"))
 	b.sees("could not read pe 3 times while Azure was down")
-	b.click("Failed 1")
+	b.click("Failed requests 3")
 	b.until(`document.querySelectorAll('.time tbody tr:not(.day)').length === 1`)
 	b.click("All requests")
 	b.until(`document.querySelectorAll('.time .to.bad').length === 3`)
 	b.run(chromedp.Navigate(w.page("#/timeline/9999")))
 	b.verdict("Entry 9999 was not found")
+	b.quiet()
+}
+
+// TestTimelineShowsTheAddedState adds an endpoint in every state, in Go and with the control API.
+func TestTimelineShowsTheAddedState(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	want := map[string]string{}
+	for _, state := range simulator.PossibleEndpointStates() {
+		name := strings.ToLower(string(state))
+		_, err := w.sim.AddEndpoint(simulator.Endpoint{Name: name, SubnetID: w.subnet, State: state})
+		w.must(err)
+		w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"api-%s","subnetId":%q,"state":%q}`, name, w.subnet, state))
+		want[name] = string(state)
+		want["api-"+name] = string(state)
+	}
+	b := open(t, w.page("#/timeline"))
+	b.sees("api-deleting")
+	var got map[string]string
+	b.eval(`Object.fromEntries([...document.querySelectorAll('.time tr:has(.to)')].map(row => [row.querySelector('b').innerText, row.querySelector('.to').innerText]))`, &got)
+	if !maps.Equal(got, want) {
+		t.Errorf("got the states %v, want %v", got, want)
+	}
+	b.click("Failed requests 0")
+	b.sees("No failed requests")
+	b.quiet()
+}
+
+func TestTimelineShowsWholeCallerNames(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.agent = "checkout_service_integration_test_runner"
+	w.create("pe", w.cluster.ServiceID)
+	b := open(t, w.page(""))
+	for _, width := range []int64{1440, 390} {
+		b.looks(width, 900, "light")
+		b.load(w.page("#/timeline"))
+		b.sees(w.agent)
+		var clipped []string
+		b.eval(`[...document.querySelectorAll('.who, .who span')].filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText)`, &clipped)
+		if len(clipped) > 0 {
+			t.Errorf("%d pixels wide: these names are clipped: %q", width, clipped)
+		}
+	}
+	b.quiet()
+}
+
+// TestTimelineShowsBrokenResponses checks that a write is shown as done if only its response was lost.
+func TestTimelineShowsBrokenResponses(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	for _, fault := range []simulator.Fault{{Status: 409}, {Status: 500}, {Kind: simulator.FaultKindResetBefore}, {Kind: simulator.FaultKindLoseReply}} {
+		w.must(w.sim.InjectFault(fault))
+		w.post("requests", `{"method":"PUT","path":"/subscriptions/`+w.sim.Account().SubscriptionID+`/resourceGroups/apps?api-version=2021-04-01","body":{"location":"eastus2"}}`)
+	}
+	b := open(t, w.page("#/timeline"))
+	b.click("Failed requests 4")
+	var got string
+	b.eval(`[...document.querySelectorAll('.time tr:has(.to.bad)')].map(row => row.querySelector('.name').innerText + ': ' + row.querySelector('.to').innerText).join('\n')`, &got)
+	if want := `created apps (injected fault): No response
+could not update apps (injected fault): No response
+could not update apps (injected fault): 500
+could not update apps (injected fault): 409`; got != want {
+		t.Errorf("the timeline is\n%s\nwant\n%s", got, want)
+	}
 	b.quiet()
 }

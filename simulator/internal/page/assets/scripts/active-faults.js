@@ -2,7 +2,9 @@
 import { html } from '../preact-htm.js';
 import { call, clouds, command } from './api.js';
 import { clusterName } from './entries.js';
-import { kinds } from './commands.js';
+import { faultName } from './commands.js';
+import { Do } from './components.js';
+import { link } from './routing.js';
 import { now, persons, store } from './store.js';
 import { countdown, useTick } from './time.js';
 import { many, nameOf } from './rows.js';
@@ -15,12 +17,14 @@ import { many, nameOf } from './rows.js';
 
 /** @param {import('./store.js').Fault} f @returns {[string, string]} */
 function describe(f) {
-  const cloud = clouds[f.cloud || ''] || 'Every cloud', all = !f.path && !f.method && !f.operation && f.times < 0;
+  const cloud = clouds[f.cloud || ''] || 'Every cloud', all = !f.path && !f.method && !f.operation && !f.later && f.times < 0;
   if (all && f.kind === 'refuse' && f.status === 503) return [`${cloud} is down`, 'Requests fail with 503'];
   if (all && f.kind === 'refuse' && f.status === 429) return [`${cloud} is throttled`, 'Requests fail with 429'];
   if (all && f.kind === 'delay-reply') return [`${cloud} is slow`, 'Responses are delayed'];
-  const calls = f.times < 0 ? 'every request' : f.times === 1 ? 'the next request' : `the next ${f.times} requests`;
-  return [kinds[f.kind] || f.kind, `Applies to ${calls}${f.cloud ? ` to ${cloud}` : ''}${f.method || f.path ? `: ${f.method || 'any'} ${f.path || ''}` : ''}${f.operation ? ` (${f.operation} only)` : ''}${f.skip ? `, after skipping ${f.skip}` : ''}`];
+  const remaining = f.times - f.fired;
+  const skip = (f.skip || 0) - f.met;
+  const calls = f.times < 0 ? 'every request' : remaining === 1 ? 'the next request' : `the next ${remaining} requests`;
+  return [faultName(f), `Applies to ${calls}${f.cloud ? ` to ${cloud}` : ''}${f.method || f.path ? `: ${f.method || 'any'} ${f.path || ''}`.trimEnd() : ''}${f.operation ? ` (${f.operation} only)` : ''}${skip > 0 ? `, after skipping ${skip}` : ''}`];
 }
 
 /** actives returns the active faults, timed faults first. @returns {Active[]} */
@@ -45,8 +49,14 @@ export function actives() {
   return list.sort((a, b) => Number(b.until > 0) - Number(a.until > 0));
 }
 
-/** outage returns the timed fault to show in the top bar. */
-export const outage = () => actives().find((a) => a.until && a.cloud);
+/** Alarm shows the first active fault in the top bar, and counts the others. */
+export function Alarm() {
+  const [first, ...rest] = actives();
+  if (!first) return null;
+  const details = link('faults', ['now']);
+  return html`<span class="alarm"><b class="wide">Fault:</b><a class="cut" href=${details} title=${first.what}>${first.name} ${first.until > 0 && html`<${Left} a=${first}/>`}</a>
+    ${rest.length ? html`<a class="others" href=${details}>+${rest.length} more</a>` : html`<${Do} key=${first.id} aria-label=${`Stop: ${first.name}`} does=${first.end}>Stop<//>`}</span>`;
+}
 
 /** leftOf returns the real time until a fault ends. @param {Active} a */
 const leftOf = (a) => (a.until - now()) / persons(1000) * 1000;

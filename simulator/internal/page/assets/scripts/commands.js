@@ -20,6 +20,12 @@ export const kinds = {
   garble: 'Return a proxy error page', 'delay-reply': 'Delay the response', 'expire-credentials': 'Expire the credentials',
 };
 
+/** faultName returns the title of a fault, with the status and code of its error. @param {import('./store.js').Fault} f */
+export function faultName(f) {
+  if (f.kind !== 'refuse') return kinds[f.kind] || f.kind;
+  return (f.later ? 'Fail the operation' : `Return error ${f.status}`) + (f.code ? ` (${f.code})` : '');
+}
+
 /**
  * faultDeed describes the injection of a fault as a verb, subject, tail and result.
  * @param {any} f
@@ -30,7 +36,7 @@ function faultDeed(f) {
   if (all && f.kind === 'refuse' && f.status === 503) return ['took', cloud, `down ${forPeople(f.for)}`, 'Outage'];
   if (all && f.kind === 'refuse' && f.status === 429) return ['throttled', cloud, forPeople(f.for), 'Throttled'];
   if (all && f.kind === 'delay-reply') return ['made', cloud, `slow ${forPeople(f.for)}`, 'Slow'];
-  return ['injected a fault:', kinds[f.kind] || f.kind, `for ${f.method || 'the next request'} ${f.path || `to ${clouds[f.cloud] || 'either cloud'}`}${f.operation ? ` (${f.operation} only)` : ''}`, 'Fault'];
+  return ['injected a fault:', faultName(f), `for ${f.method || 'the next request'} ${f.path || `to ${clouds[f.cloud] || 'either cloud'}`}${f.operation ? ` (${f.operation} only)` : ''}`, 'Fault'];
 }
 
 /** forCluster returns "for" and the name of an endpoint's cluster. @param {string} id */

@@ -64,7 +64,7 @@ function Cluster({ c, chosen, at, first, again }) {
   const toggle = () => { opened.set(c.id, !open); again(); };
   return html`<tbody>
     <tr class="group"><th scope="rowgroup" colspan="7"><button type="button" aria-expanded=${String(open)} disabled=${filtered} onClick=${toggle}><${Icon} name="more"/><bdi class="cut">${c.name}</bdi></button>
-      <span class="soft">${rows.length}<span class="wide"> ${many(rows.length, 'endpoint').split(' ')[1]}</span></span>${broken > 0 && html`<span class="bad">${broken} broken</span>`}
+      <span class=${broken ? 'bad' : 'soft'}>${broken ? `${broken} of ${rows.length} broken` : many(rows.length, 'endpoint')}</span>
       <span class="cells" aria-hidden="true">${rows.map((r) => html`<i class=${r.tone}></i>`)}</span></th></tr>
     ${shown.map((r) => html`<${Line} key=${r.key} r=${r} at=${at} chosen=${r.key === chosen} picked=${store.picked.has(r.key)}/>`)}
     ${open && fold && shown.length < rows.length && html`<tr class="rest"><td class="mark"><${Mark} tone="good"/></td>

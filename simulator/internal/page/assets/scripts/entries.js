@@ -8,7 +8,7 @@ import { commandDeed } from './commands.js';
  * Effect is a state change that a request or command caused, immediately or later.
  * @typedef {{at: number, who: string, what: string, word: string, number: number, key: string, minor: boolean, pauses?: string}} Effect
  * pauses is the ID of the cluster that the change paused or resumed.
- * Deed is a timeline entry, shown as "who verb subject tail". result is a status code or one word.
+ * Deed is a timeline entry, shown as "who verb subject tail". result is a status code or a short label.
  * seed marks the simulator's initial setup.
  * @typedef {{number: number, at: number, who: string, icon: string, verb: string, subject: string, tail: string, key: string, endpoint?: string, result: string, bad: boolean,
  *   kind: 'write' | 'read' | 'command' | 'cloud', effects: Effect[], times: number, fault: string, challenge?: boolean, seed?: boolean, minor?: boolean, cloud: string, text: string}} Deed
@@ -77,7 +77,12 @@ function endpointOf(resource) {
   return /^.*\/privateEndpoints\/[^/]+/i.exec(resource)?.[0] || '';
 }
 
-/** @param {import('./store.js').Entry} e @returns {Effect} */
+/**
+ * effectOf describes a state change. The start of an operation is minor if a request caused it, because
+ * the request's entry already reports it.
+ * @param {import('./store.js').Entry} e
+ * @returns {Effect}
+ */
 function effectOf(e) {
   const id = endpointOf(e.Resource), at = Date.parse(e.Time), to = e.To;
   /** @type {Effect} */
@@ -86,6 +91,7 @@ function effectOf(e) {
   let texts;
   if (e.Resource.includes('/privateEndpointConnections/')) {
     texts = { DISCOVERED: 'discovered it', ACTIVE: 'activated it', FAILED: 'failed to accept it', deleted: 'removed it' };
+    if (e.Command) texts = { ...texts, PENDING: 'started to accept it', DELETING: 'started to remove it' };
     const r = find(id);
     if (r?.word === 'Wrong address' && nameOf(e.Resource) === r.here?.id) texts.ACTIVE = `activated it with the wrong IP address, ${r.here.privateIpAddress || 'none'}`;
   } else if (/privateLinkServiceConnections\//i.test(e.Resource)) {
@@ -94,6 +100,10 @@ function effectOf(e) {
     const r = find(id), address = at >= Date.parse(r?.created || '') && r?.address; // an earlier endpoint may have had another
     texts = { Succeeded: 'provisioned it' + (address ? ` at ${address}` : ''), Failed: 'failed to provision it', deleted: 'deleted it' };
     if (to === 'Succeeded') effect.word = 'Ready';
+    if (e.Command && !e.From && to === 'Updating') {
+      texts.Updating = 'started to provision it';
+      effect.word = 'Creating';
+    }
   } else {
     const name = /^clusters\//.test(e.Resource) ? clusterName(nameOf(e.Resource)) : nameOf(e.Resource);
     texts = { [to]: `marked ${/privateLinkService/i.test(e.Resource) ? 'the endpoint service' : name} as ${effect.word.toLowerCase()}` };
@@ -154,6 +164,7 @@ export function deeds() {
       if (!e.Command) { deed.key = effect.key; deed.subject = effect.key ? nameOf(endpointOf(e.Resource)) : ''; continue; }
     }
     deed.effects.push(effect);
+    if (effect.pauses && deed.subject === 'a cluster') deed.subject = clusterName(effect.pauses);
     if (!deed.key && effect.key && (deed.endpoint || ['an endpoint', ''].includes(deed.subject))) { // not for a cluster or resource group
       deed.key = effect.key;
       if (['an endpoint', ''].includes(deed.subject)) deed.subject = nameOf(endpointOf(e.Resource));
@@ -174,12 +185,16 @@ const baseOf = (e) => ({
   kind: 'command', effects: [], times: 1, fault: e.FaultID || '', cloud: e.Cloud, text: '',
 });
 
+/** brokenResponses are the results of the faults that a status code does not describe. @type {Record<string, string>} */
+const brokenResponses = { 'reset-before': 'No response', 'lose-reply': 'No response', truncate: 'Truncated', garble: 'Proxy page' };
+
 /** @param {import('./store.js').Entry} e @returns {Deed} */
 function requestDeed(e) {
   const [verb, subject, tail, key] = whatOf(e), bad = e.Status >= 400 || Boolean(e.Fault && e.Fault !== 'delay-reply');
   const cause = !e.Fault ? '' : e.Status === 503 ? `while ${clouds[e.Cloud]} was down` : e.Status === 429 ? `while ${clouds[e.Cloud]} was throttled` : '(injected fault)';
   const read = e.Method === 'GET' || e.Method === 'HEAD' || verb === 'sign in' || verb === 'verify';
-  return { ...baseOf(e), kind: read ? 'read' : 'write', verb: bad ? `could not ${verb}` : did(verb), subject, tail: bad ? cause || tail : tail, key, endpoint: endpointOf(e.Path), result: String(e.Status), bad };
+  const applied = !read && e.Status >= 200 && e.Status < 300; // even if the response was lost
+  return { ...baseOf(e), kind: read ? 'read' : 'write', verb: bad && !applied ? `could not ${verb}` : did(verb), subject, tail: bad ? cause || tail : tail, key, endpoint: endpointOf(e.Path), result: brokenResponses[e.Fault] || String(e.Status), bad };
 }
 
 /** failed reports whether a request failed. Digest challenges and reads that return 404 do not count. @param {Deed} d */
@@ -190,13 +205,16 @@ export function changes() {
   return folded(deeds().filter((d) => d.kind !== 'read' && !d.challenge && (!d.seed || d.key) || failed(d) && d.fault));
 }
 
+/** alike reports whether two entries have the same text. @param {Deed} a @param {Deed} b */
+const alike = (a, b) => /** @type {const} */ (['who', 'verb', 'subject', 'tail', 'result']).every((field) => a[field] === b[field]);
+
 /** folded merges consecutive identical failures. @param {Deed[]} list */
 export function folded(list) {
   /** @type {Deed[]} */
   const out = [];
   for (const d of list) {
     const last = out.at(-1);
-    if (last && d.bad && last.bad && d.who === last.who && d.verb === last.verb && d.subject === last.subject && !d.effects.length) {
+    if (last?.bad && d.bad && alike(d, last) && !d.effects.length) {
       out[out.length - 1] = { ...last, times: last.times + 1 };
     } else out.push(d);
   }
@@ -217,7 +235,7 @@ export function historyOf(r) {
     const own = d.key === r.key;
     const effects = d.effects.filter((f) => !f.minor && (f.key === r.key ? f.at > d.at || !own || d.seed : f.pauses && f.pauses === r.cluster?.id && f.at >= created));
     const text = d.kind === 'cloud' ? `${d.who} ${d.verb}` : `${d.who} ${d.verb} it ${d.tail}`;
-    return [...own && !d.minor ? [line(d.at, d.number, text, d)] : [], ...effects.map((f) => line(f.at, f.number, `${f.who} ${f.what}`, d))];
+    return [...effects.map((f) => line(f.at, f.number, `${f.who} ${f.what}`, d)), ...own && !d.minor ? [line(d.at, d.number, text, d)] : []];
   });
   const creation = deeds().find((d) => d.key === r.key && d.verb === 'created')?.number || 0;
   return lines.sort((a, b) => b.at - a.at || b.order - a.order).map((l) => l.order < creation ? { ...l, text: `${l.text.trim()} (earlier endpoint)` } : l);

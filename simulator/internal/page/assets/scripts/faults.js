@@ -115,8 +115,12 @@ const methods = ['', 'GET', 'PUT', 'POST', 'PATCH', 'DELETE'];
 function Own() {
   const [f, set] = useState({ kind: 'refuse', status: '409', method: 'PUT', path: 'privateEndpoints/*', skip: '0', times: '1' });
   const change = (/** @type {string} */ name) => (/** @type {string} */ value) => set({ ...f, [name]: value });
-  const add = () => call('POST', 'faults', { kind: f.kind, method: f.method, path: f.path.trim(), skip: Number(f.skip), times: Number(f.times), mayMiss: true,
+  const inject = () => call('POST', 'faults', { kind: f.kind, method: f.method, path: f.path.trim(), skip: Number(f.skip), times: Number(f.times), mayMiss: true,
     ...(f.kind === 'refuse' && { status: Number(f.status) }), ...(f.kind === 'delay-reply' && { delay: time(60000) }) });
+  const add = async () => {
+    const { warning } = await inject();
+    say(warning || 'Added the fault', Boolean(warning));
+  };
   const calls = `${f.method ? f.method + ' ' : ''}${f.times === '1' ? 'request' : 'requests'}${f.path ? ` to ${f.path}` : ''}`;
   return html`<section><h3>Custom fault</h3><div class="two-columns">
     <${Select} label="Effect" value=${f.kind} set=${change('kind')} options=${Object.entries(kinds)}/>
@@ -125,5 +129,5 @@ function Own() {
     <${Input} label="Path" value=${f.path} set=${change('path')} placeholder="any"/>
     <${Input} label="Requests to skip" type="number" min="0" value=${f.skip} set=${change('skip')}/>
     <${Input} label="Requests to fail" type="number" min="1" value=${f.times} set=${change('times')}/></div>
-    <${Do} does=${add} done="Added the fault" note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}` : ''}.`}>Add fault<//></section>`;
+    <${Do} does=${add} note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}` : ''}.`}>Add fault<//></section>`;
 }

@@ -1,6 +1,6 @@
 // The application shell: a list on the left and a detail panel on the right.
 import { html, render, useEffect, useRef } from '../preact-htm.js';
-import { Left, outage } from './active-faults.js';
+import { Alarm } from './active-faults.js';
 import { link, useAddress, within } from './routing.js';
 import { Clock, Load, Reset } from './clock.js';
 import { Connect } from './connect.js';
@@ -10,7 +10,7 @@ import { Broken, Faults } from './faults.js';
 import { keepFocus } from './focus.js';
 import { jobs, proceed } from './jobs.js';
 import { onKey } from './list.js';
-import { Do, Head, Icon, phone } from './components.js';
+import { Head, Icon, phone } from './components.js';
 import { Progress } from './progress.js';
 import { Callers, Request } from './request.js';
 import { CleanUp, Selection } from './selection.js';
@@ -49,7 +49,7 @@ function Panel({ at }) {
 
 function App() {
   const at = useAddress(), { faults } = useStore(), panel = useRef(/** @type {HTMLElement | null} */ (null));
-  const open = at.parts.length > 0 || !viewTitles[at.panel], all = endpoints(), down = outage(), opened = useRef(false);
+  const open = at.parts.length > 0 || !viewTitles[at.panel], all = endpoints(), opened = useRef(false);
   // "New endpoint" is the primary button only if the panel has no primary button.
   const filled = at.panel === 'endpoints' && !at.parts.length && all.length > 0 && count(all, 'good') < all.length;
   useEffect(() => keepFocus(panel.current), []);
@@ -67,7 +67,7 @@ function App() {
   const List = { endpoints: Endpoints, timeline: Timeline, faults: Faults }[at.view];
   return html`<header class="top"><a class="brand" href=${link('endpoints')}><${Icon} name="logo"/><span>privatelinksim</span></a>
       <nav class="tabs" aria-label="Views">${Object.entries(viewTitles).map(([view, title]) => html`<a key=${view} href=${link(view)} aria-current=${view === at.view ? 'page' : undefined}>${title}</a>`)}</nav>
-      <span class="push" role="status">${down && at.view !== 'faults' && html`<span class="alarm"><a href=${link('faults')}>${down.name} <${Left} a=${down}/></a><${Do} kind="" aria-label=${`Stop: ${down.name}`} does=${down.end}>Stop<//></span>`}</span>
+      <span class="push" role="status"><${Alarm}/></span>
       <a class="button" href=${within('connect')} aria-label="Connect a client"><${Icon} name="plug"/><span class="wide">Connect a client</span></a>
       <a class="button ${filled ? 'main' : ''}" href=${within('new')} aria-label="New endpoint"><${Icon} name="plus"/><span class="wide">New endpoint</span></a></header>
     <main class=${open ? 'open' : ''} data-faults=${faults.faults.length}><h1 class="hidden">${viewTitles[at.view]}</h1><${List} at=${at}/>

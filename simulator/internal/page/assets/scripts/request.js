@@ -32,7 +32,7 @@ export function Request({ entry }) {
   const later = d.effects.filter((f) => !f.minor && (f.at > d.at || d.kind === 'command')), x = e.Exchange, row = find(d.key);
   const fault = e.FaultID && e.Method && html` This was caused by a fault${e.Cause ? html` injected by <a class="inline" href=${link('timeline', [String(e.Cause)])}>${callerName(store.entries.find((c) => c.Number === e.Cause)?.Caller)}</a>` : ''}.`;
   return html`${head}<h2 class="verdict"><${Sentence} d=${d}/></h2>
-    <p class="cause">${e.Method ? html`${clouds[e.Cloud]} returned <b>${e.Status}</b> at ${clockTime(e.Time)}.` : `${dayName(e.Time)} at ${clockTime(e.Time)}.`}${fault}
+    <p class="cause">${e.Status ? html`${clouds[e.Cloud]} returned <b>${e.Status}</b> at ${clockTime(e.Time)}.` : `${dayName(e.Time)} at ${clockTime(e.Time)}.`}${fault}
       ${e.Behind > 0 && ` The response was stale by ${span(e.Behind / 1e6)}.`} ${later.length ? `It caused ${many(later.length, 'change')}.` : d.kind === 'write' && !d.bad && 'It has not caused any changes yet.'}
       ${!e.Caller && ' The client is unknown because the state was saved by an earlier release.'}</p>
     <div class="group-buttons">${x && html`<${Copy} kind="" text=${curl(/** @type {any} */ (e))} what="the request as curl">Copy as curl<//>`}${row && html`<a class="button" href=${link('endpoints', [row.ref])}>Open ${row.name}</a>`}</div>
@@ -54,7 +54,7 @@ export function Callers() {
   return html`<${Head} back=${within('timeline')} shut=${false}>Timeline<//>
     <h2 class="verdict">${list.length ? `${many(by.size, 'client')} made changes` : 'No changes yet'}</h2>
     <p class="cause">Select an entry to see its request, response and resulting changes.</p>
-    <section><ul class="todo">${[...by].sort((a, b) => b[1] - a[1]).map(([who, n]) => html`<li key=${who} class="two"><b>${who}</b><span class="soft">${many(n, 'change')}</span><a class="button small" aria-label=${`Show changes by ${who}`} href=${link('timeline', [], { text: who.toLowerCase() })}>Show</a></li>`)}</ul></section>
+    <section><ul class="todo">${[...by].sort((a, b) => b[1] - a[1]).map(([who, n]) => html`<li key=${who} class="one"><span><b>${who}</b><span class="soft">${many(n, 'change')}</span></span><a class="button small" aria-label=${`Show changes by ${who}`} href=${link('timeline', [], { text: who.toLowerCase() })}>Show</a></li>`)}</ul></section>
     <section><h3>Export</h3><div class="group-buttons"><a class="button small" href="/_sim/journal?format=har" download="privatelinksim.har">HAR file</a>
       <a class="button small" href="/_sim/journal?format=text" download="privatelinksim.txt">Text</a><${Copy} text=${() => fetch('/_sim/journal?format=mermaid').then((r) => r.text())} what="the diagram">Mermaid diagram<//></div></section>`;
 }

@@ -12,7 +12,7 @@ import { call, command, Silence } from './api.js';
  * @typedef {{subnetIds: string[], privateEndpoints: PrivateEndpoint[], privateLinkServices: {id: string, alias: string}[], clusters: Cluster[], connections: Connection[]}} Snapshot
  * @typedef {{Number: number, Time: string, Cloud: string, Method: string, Path: string, Query: string, Status: number, Fault: string, Behind: number,
  *   Resource: string, From: string, To: string, Caller?: string, Command?: string, Arguments?: string, Cause?: number, FaultID?: string}} Entry
- * @typedef {{id: string, kind: string, method?: string, operation?: string, path?: string, status?: number, cloud?: string, delay?: string, retryAfter?: string, times: number, skip?: number,
+ * @typedef {{id: string, kind: string, method?: string, operation?: string, path?: string, status?: number, code?: string, cloud?: string, delay?: string, retryAfter?: string, times: number, skip?: number,
  *   later?: boolean, met: number, fired: number, callers?: string[], since?: string, until?: string, over?: boolean}} Fault
  * @typedef {{id: string, command: string, target: string, message: string}} Failure
  * @typedef {{until?: string, azure?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance

@@ -15,9 +15,9 @@ const page = 100; // number of entries shown initially
 export function Timeline({ at }) {
   useStore();
   const [n, more] = useState(page);
-  const all = deeds(), wrong = folded(all.filter(failed));
+  const all = deeds(), wrong = all.filter(failed);
   const ref = useRef(/** @type {HTMLElement | null} */ (null));
-  const [list, newer, letIn] = useLatest(at.only === 'all' ? all : at.only === 'failed' ? wrong : changes(), ref);
+  const [list, newer, letIn] = useLatest(at.only === 'all' ? all : at.only === 'failed' ? folded(wrong) : changes(), ref);
   const found = at.text ? list.filter((d) => matches(d.text, at.text)) : list, chosen = Number(at.parts[0]);
   const first = store.entries[0]?.Number || 1;
   if (!store.snapshot) return html`<div class="list"><p class="empty">Connecting…</p></div>`;
@@ -28,16 +28,24 @@ export function Timeline({ at }) {
     if (days.at(-1)?.[0] !== day) days.push([day, []]);
     days.at(-1)?.[1].push(d);
   }
+  const [heading, hint] = whyEmpty(at);
   const fresh = newer > 0 && html`<button type="button" class="small" onClick=${() => { letIn(); more((/** @type {number} */ m) => m + 1); }}>${newer} new</button>`;
-  return html`<div class="list" ref=${ref}><${Bar} at=${at} label="Filter the timeline" fresh=${fresh} choices=${[['', 'Changes', ''], ['failed', 'Failed', wrong.length], ['all', 'All requests', '']]}/>
+  return html`<div class="list" ref=${ref}><${Bar} at=${at} label="Filter the timeline" fresh=${fresh} choices=${[['', 'Changes', ''], ['failed', 'Failed requests', wrong.length], ['all', 'All requests', '']]}/>
     ${found.length ? html`<table class="rows time"><caption class="hidden">Timeline, newest first</caption>${days.map(([day, of]) => html`<tbody key=${day}>
       <tr class="day"><th scope="rowgroup" colspan="4">${day}</th></tr>${of.map((d) => html`<${Happened} key=${d.number} d=${d} at=${at} chosen=${d.number === chosen}/>`)}</tbody>`)}</table>`
-      : html`<div class="empty"><h2>${at.text ? `No entries match “${at.text}”` : 'No activity yet'}</h2><p>${at.text ? 'You can filter by client, endpoint, subnet, cluster or state.' : 'Connect a client to the simulator, or create an endpoint.'}</p></div>`}
+      : html`<div class="empty"><h2>${heading}</h2><p>${hint}</p></div>`}
     ${found.length > n && html`<p class="end"><button type="button" onClick=${() => more(n + 4 * page)}>Show earlier entries</button></p>`}
     ${found.length <= n && first > 1 && html`<p class="end soft">The journal has dropped ${first - 1} earlier entries.</p>`}</div>`;
 }
 
+/** whyEmpty returns the heading and the hint for an empty timeline. @param {import('./routing.js').Address} at */
+function whyEmpty(at) {
+  if (at.text) return [`No entries match “${at.text}”`, 'You can filter by client, endpoint, subnet, cluster or state.'];
+  if (at.only === 'failed') return ['No failed requests', 'Endpoints that have failed are in the Endpoints view.'];
+  return ['No activity yet', 'Connect a client to the simulator, or create an endpoint.'];
+}
+
 /** @param {{d: import('./entries.js').Deed, at: import('./routing.js').Address, chosen: boolean}} props */
-const Happened = ({ d, at, chosen }) => html`<tr class=${chosen ? 'chosen' : undefined}><td class="soft">${clockTime(d.at)}</td><td class="who"><${Icon} name=${d.icon}/><span class="cut">${d.who}</span></td>
+const Happened = ({ d, at, chosen }) => html`<tr class=${chosen ? 'chosen' : undefined}><td class="soft">${clockTime(d.at)}</td><td class="who"><${Icon} name=${d.icon}/><span>${d.who}</span></td>
     <td class="name"><a href=${link('timeline', [String(d.number)], at)} aria-current=${chosen ? 'true' : undefined}><${Sentence} d=${d} who=${false}/></a></td><td class="to ${d.bad && !d.challenge ? 'bad' : 'soft'}">${d.result}</td></tr>
   ${d.effects.filter((f) => !f.minor && f.at > d.at).map((f) => html`<tr class="fx" key=${f.number}><td>+${span(f.at - d.at, true)}</td><td>${f.who}</td><td class="cut">${f.what}</td><td class=${f.word === 'Active' ? 'good' : f.word === 'Failed' ? 'bad' : undefined}>${f.word}</td></tr>`)}`;
