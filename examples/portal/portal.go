@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -38,6 +39,7 @@ func newPortal(client *endpoint.Client, clusterID string, subnetID privatelink.S
 // handler returns the routes. A job outlives its HTTP request, and stops when ctx ends.
 func (p *portal) handler(ctx context.Context) http.Handler {
 	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{$}", index)
 	mux.HandleFunc("PUT /connections/{name}", func(w http.ResponseWriter, r *http.Request) { p.start(ctx, w, r.PathValue("name")) })
 	mux.HandleFunc("GET /connections/{name}", p.progress)
 	mux.HandleFunc("GET /endpoints", p.list)
@@ -49,6 +51,17 @@ func (p *portal) handler(ctx context.Context) http.Handler {
 		}
 		mux.ServeHTTP(w, r)
 	})
+}
+
+const usage = `Connect an endpoint:  curl -X PUT http://%[1]s/connections/orders
+Show its progress:    curl http://%[1]s/connections/orders
+List all endpoints:   curl http://%[1]s/endpoints
+`
+
+// index shows a command for each route.
+func index(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	_, _ = fmt.Fprintf(w, usage, r.Host) // fails only if the client has disconnected
 }
 
 // start starts a job, unless the endpoint already has a running job.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -73,6 +74,21 @@ func TestWithoutAnAzureRole(t *testing.T) {
 		if len(l.Endpoints) != 1 || l.Endpoints[0].State != endpoint.StateUnknown || !strings.Contains(l.Warning, "AuthorizationFailed") {
 			t.Errorf("got %+v, want one Unknown endpoint and a warning", l)
 		}
+	})
+}
+
+func TestIndexShowsWorkingCommands(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, handler := setUp(t, nil)
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", "http://localhost:8080/", nil))
+		commands := regexp.MustCompile(`curl (-X PUT )?http://localhost:8080(\S+)`).FindAllStringSubmatch(w.Body.String(), -1)
+		if w.Code != http.StatusOK || len(commands) != 3 {
+			t.Fatalf("got %d %s, want three commands", w.Code, w.Body)
+		}
+		call[job](t, handler, "PUT", commands[0][2], http.StatusAccepted)
+		call[job](t, handler, "GET", commands[1][2], http.StatusOK)
+		call[list](t, handler, "GET", commands[2][2], http.StatusOK)
 	})
 }
 
