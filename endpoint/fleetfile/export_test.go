@@ -1,0 +1,68 @@
+package fleetfile_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// A partial file must come with an error, because pruning with it would delete the unread endpoints.
+func TestExportOptionsAndPartialResults(t *testing.T) {
+	t.Parallel()
+	type filter = endpoint.ListOptions
+	for name, tt := range map[string]struct {
+		filter            filter
+		denied            string // a path pattern
+		exported, omitted string
+		err               error
+	}{
+		"everything":          {exported: "a b c", omitted: "broken"},
+		"cluster":             {filter: filter{ClusterIDs: []string{"2"}}, exported: "c"},
+		"resource group":      {filter: filter{ResourceGroupName: "Apps"}, exported: "a"},
+		"other subscription":  {filter: filter{SubscriptionID: "00000000-0000-0000-0000-000000000001"}},
+		"missing node group":  {filter: filter{ClusterIDs: []string{"2"}, NodeGroupID: "7"}, err: endpoint.ErrNotFound},
+		"missing cluster":     {filter: filter{ClusterIDs: []string{"2", "3"}}, exported: "c", err: endpoint.ErrNotFound},
+		"unlisted projects":   {denied: "projects", exported: "a b c", omitted: "broken", err: endpoint.ErrPermission},
+		"unreadable cluster":  {filter: filter{ClusterIDs: []string{"1", "2"}}, denied: "clusters/1", exported: "c", err: endpoint.ErrPermission},
+		"unreadable endpoint": {denied: "privateEndpoints/a", exported: "b c", omitted: "broken", err: endpoint.ErrPermission},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test(t, simulator.Options{}, func(f fixture) {
+				f.Simulator.AddCluster(simulator.Cluster{ID: "1"})
+				f.Simulator.AddCluster(simulator.Cluster{ID: "2"})
+				f.Simulator.AddResourceGroup("apps", "eastus2")
+				for _, e := range []simulator.Endpoint{
+					{Name: "a", ClusterID: "1", ResourceGroup: "apps"},
+					{Name: "b", ClusterID: "1"},
+					{Name: "broken", ClusterID: "1", State: simulator.EndpointStateDisconnected},
+					{Name: "c", ClusterID: "2"},
+				} {
+					e.SubnetID = f.Spec.SubnetID.String()
+					_, err := f.Simulator.AddEndpoint(e)
+					f.check(err)
+				}
+				if tt.denied != "" {
+					f.check(f.Simulator.InjectFault(simulator.Fault{Path: tt.denied, Status: 403, Code: "AuthorizationFailed", Times: -1}))
+				}
+				var exported, omitted []string
+				file, err := fleetfile.Export(f.Context(), f.Client, &fleetfile.ExportOptions{
+					ListOptions: tt.filter,
+					Omitted:     func(id privatelink.PrivateEndpointID) { omitted = append(omitted, id.Name) },
+				})
+				if !errors.Is(err, tt.err) {
+					f.Errorf("got %v, want %v", err, tt.err)
+				}
+				for _, entry := range file.Endpoints {
+					exported = append(exported, entry.Endpoint)
+				}
+				f.equal(tt.exported, strings.Join(exported, " "))
+				f.equal(tt.omitted, strings.Join(omitted, " "))
+			})
+		})
+	}
+}
