@@ -1,9 +1,7 @@
-// Package ownertag defines the Azure tags that record which named fleet owns a private endpoint. A context
-// tells package endpoint which fleet a call acts for, so that the read before each change can check the tags.
+// Package ownertag defines the Azure tags that record which named fleet owns a private endpoint.
 package ownertag
 
 import (
-	"context"
 	"maps"
 	"strings"
 )
@@ -62,8 +60,8 @@ func (o Owner) AddTo(tags map[string]string) map[string]string {
 	return all
 }
 
-// Policy makes a call of package endpoint act for a fleet file. The call then writes the reserved tags of a
-// spec only to a new endpoint that replaces none. Without a policy, it writes them like any other tag.
+// Policy makes a client act for a fleet file; see clientext.ForFleet. Its calls then write the reserved tags of a
+// spec only to a new endpoint that replaces none. Other clients write them like any other tag.
 type Policy struct {
 	// Fleet is the name of the fleet. The call removes only endpoints that this fleet owns.
 	Fleet string
@@ -76,17 +74,4 @@ type Policy struct {
 // Adopts reports whether the fleet may take the endpoint that has these tags.
 func (p Policy) Adopts(tags map[string]string) bool {
 	return p.Adopt && Value(tags, Fleet) == "" || Owns(p.AdoptFrom, tags)
-}
-
-type policyKey struct{}
-
-// NewContext returns a context whose calls follow a policy.
-func NewContext(ctx context.Context, p Policy) context.Context {
-	return context.WithValue(ctx, policyKey{}, &p)
-}
-
-// FromContext returns the policy of a context, or nil.
-func FromContext(ctx context.Context) *Policy {
-	p, _ := ctx.Value(policyKey{}).(*Policy)
-	return p
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -15,11 +16,17 @@ type Client struct {
 	azure    *privatelink.Client
 	tidb     *tidbcloud.Client
 	removals unfinishedRemovals
+	fleet    *ownertag.Policy // nil unless the client acts for a fleet file
 }
 
 // NewClient returns a client that reads and writes with the given clients.
 func NewClient(azure *privatelink.Client, tidb *tidbcloud.Client, options remote.Options) *Client {
 	return &Client{Client: &remote.Client{Azure: azure, TiDB: tidb, Options: options}, azure: azure, tidb: tidb}
+}
+
+// ForFleet returns a client that shares the reads of c, and whose runs follow a policy.
+func (c *Client) ForFleet(policy ownertag.Policy) *Client {
+	return &Client{Client: c.Client, azure: c.azure, tidb: c.tidb, fleet: &policy}
 }
 
 // hurried reports whether the deadline of a call may leave no time for a confirmation. Ask before the

@@ -11,7 +11,7 @@ import (
 // tagsForExisting returns the tags that an existing private endpoint should have. Somebody may have
 // handed it over to another named fleet, and writing the ownership tags would take it back.
 func (r *Run) tagsForExisting() map[string]string {
-	if _, tags := r.endpoint.Tagged(); r.ownerTags == nil || r.ownerTags.Adopts(tags) {
+	if _, tags := r.endpoint.Tagged(); r.client.fleet == nil || r.client.fleet.Adopts(tags) {
 		return r.spec.Tags
 	}
 	return ownertag.Without(r.spec.Tags)
@@ -49,8 +49,11 @@ func (r *Run) keepOwner(mayHaveDeleted bool) {
 
 // requireOwnerTag returns an error if a named fleet is about to remove an endpoint that it no longer owns.
 func (r *Run) requireOwnerTag() error {
+	if r.client.fleet == nil || !r.goal.Removes {
+		return nil
+	}
 	e, tags := r.endpoint.Tagged()
-	if r.ownerTags == nil || !r.goal.Removes || e.ProvisioningState == "" || ownertag.Owns(r.ownerTags.Fleet, tags) {
+	if e.ProvisioningState == "" || ownertag.Owns(r.client.fleet.Fleet, tags) {
 		return nil
 	}
 	return &failure.Error{

@@ -11,7 +11,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
@@ -78,7 +77,8 @@ func (r *Run) start(ctx context.Context) error {
 
 // track calls send and records the outcome of its requests. The step counts as a read unless send makes a change.
 func (r *Run) track(ctx context.Context, send func(context.Context) error) error {
-	r.ownerTags, r.effects, r.progress = ownertag.FromContext(ctx), effects.FromContext(ctx), r.client.Progress(ctx)
+	r.effects = effects.FromContext(ctx)
+	r.progress = r.client.Progress(ctx)
 	r.outcome = decide.Outcome{Looked: true, Oldest: time.Now()}
 	err := send(policy.WithCaptureResponse(ctx, &r.response))
 	r.outcome.Hint, r.response = pipeline.RetryAfter(r.response), nil

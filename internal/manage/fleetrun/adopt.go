@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -88,8 +89,9 @@ func (r *Run) adopt(ctx context.Context, progress Progress, entries []Item) {
 	for _, item := range failed {
 		r.finishAdoption(ctx, progress, item)
 	}
-	ctx, record := effects.NewContext(ownertag.NewContext(ctx, r.adoption()))
-	for result := range r.client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.Concurrency}) {
+	ctx, record := effects.NewContext(ctx)
+	client := clientext.ForFleet(r.client, r.adoption())
+	for result := range client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.Concurrency}) {
 		items[result.Index].Err = result.Err
 		if did := record.Of(result.Spec.EndpointID); result.Err != nil || did.TagsUpdated && !did.TagsDiffer {
 			r.finishAdoption(ctx, progress, items[result.Index])

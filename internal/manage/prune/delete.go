@@ -12,7 +12,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -46,11 +45,12 @@ func (f Fleet) Minute() time.Duration { return max(1, min(time.Minute, f.Client.
 // endpoints that it has deleted. It stops at once if the context is canceled.
 func (f Fleet) Delete(ctx context.Context, targets []Target, guard func(checkTargets func()) error) iter.Seq2[int, error] {
 	return func(yield func(int, error) bool) {
-		ctx, cancel := context.WithCancel(ownertag.NewContext(ctx, ownertag.Policy{Fleet: f.Name}))
+		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		ctx, record := effects.NewContext(ctx)
 		wanted := true
 		d := &deletion{Fleet: f, targets: slices.Clone(targets), record: record}
+		d.Client = f.asOwner()
 		d.report = func(i int, err error) {
 			if wanted = wanted && yield(i, err); !wanted {
 				cancel()

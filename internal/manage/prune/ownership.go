@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -26,6 +27,11 @@ type Fleet struct {
 	Client *endpoint.Client
 	// Concurrency limits the concurrent requests to each cloud; 0 is the default.
 	Concurrency int
+}
+
+// asOwner returns a client that checks the ownership tags in its last read before each change.
+func (f Fleet) asOwner() *endpoint.Client {
+	return clientext.ForFleet(f.Client, ownertag.Policy{Fleet: f.Name})
 }
 
 // Member is an endpoint that a fleet lists.
@@ -107,12 +113,12 @@ func (f Fleet) existing(ctx context.Context, specs []endpoint.Spec) []inventory.
 // ConnectAll connects the specs of members. Unlike a direct call of [endpoint.Client.ConnectAll], it
 // never writes the ownership tags to an endpoint that exists, and keeps those of an endpoint that it replaces.
 func (f Fleet) ConnectAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.ConnectAllOptions) iter.Seq[endpoint.ConnectAllResult] {
-	return f.Client.ConnectAll(ownertag.NewContext(ctx, ownertag.Policy{Fleet: f.Name}), specs, options)
+	return f.asOwner().ConnectAll(ctx, specs, options)
 }
 
 // PlanAll returns the plans of [Fleet.ConnectAll].
 func (f Fleet) PlanAll(ctx context.Context, specs []endpoint.Spec, options *endpoint.PlanAllOptions) iter.Seq[endpoint.PlanAllResult] {
-	return f.Client.PlanAll(ownertag.NewContext(ctx, ownertag.Policy{Fleet: f.Name}), specs, options)
+	return f.asOwner().PlanAll(ctx, specs, options)
 }
 
 func (f Fleet) member(ctx context.Context, spec endpoint.Spec, existing privatelink.PrivateEndpoint, exists bool, known services) Member {
