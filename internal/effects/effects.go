@@ -1,5 +1,5 @@
 // Package effects records what the calls of package endpoint have done to each endpoint. The clouds cannot
-// show that after a failure, and events are worded for people.
+// show that after a failure, and events are worded for people. Only package runner writes to a record.
 package effects
 
 import (
@@ -12,22 +12,39 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
+// Deletion is the outcome of the requests to delete one side of a connection.
+type Deletion int
+
+const (
+	// NotDeleted means that no request was sent, or that each was rejected or found nothing to delete.
+	NotDeleted Deletion = iota
+	// MaybeDeleted means that a request got a server error or no response.
+	MaybeDeleted
+	// Deleted means that the cloud accepted a request. Its operation can still fail.
+	Deleted
+)
+
 // Endpoint is what the calls have done to one endpoint.
 type Endpoint struct {
 	// CreationTried means that a creation or repair was sent, even if Azure rejected it.
 	CreationTried bool
 	// Created and Registered mean that a cloud accepted the step, and that no deletion followed.
 	Created, Registered bool
-	// MayHaveDeleted means that the private endpoint or its registration may be gone.
-	MayHaveDeleted bool
-	// Deleted and Unregistered mean that Azure and TiDB Cloud have accepted their deletion.
-	Deleted, Unregistered bool
+	// PrivateEndpoint and Registration are the outcomes of the deletions in Azure and in TiDB Cloud.
+	PrivateEndpoint, Registration Deletion
+	// SawDeletion means that a call attempted a deletion, or found one in progress.
+	SawDeletion bool
 	// TagsUpdated means that Azure has accepted a tag update.
 	TagsUpdated bool
-	// TagsDiffer means that the call ended with other tags in Azure than in the spec.
-	TagsDiffer bool
+	// TagDifference describes how the tags in Azure differed from the spec when the call ended, or is "".
+	TagDifference string
 	// FormerOwner is the owner of a private endpoint that may have been deleted for a replacement.
 	FormerOwner ownertag.Owner
+}
+
+// MayHaveDeleted reports whether the calls may have deleted the private endpoint or its registration.
+func (e Endpoint) MayHaveDeleted() bool {
+	return e.PrivateEndpoint != NotDeleted || e.Registration != NotDeleted
 }
 
 // Record contains the effects of the calls that use its context. It is safe for concurrent use.

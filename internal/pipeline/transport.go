@@ -22,7 +22,7 @@ import (
 //     programs print;
 //   - bounds the wait that a reply asks for;
 //   - makes the errors of a request that gets no whole reply match [failure.ErrTemporary];
-//   - reports responses to [WatchSimulated] and [WatchDeletions].
+//   - reports responses to [WatchSimulated].
 func NewTransport(inner policy.Transporter, maxReply int64) policy.Transporter {
 	if inner == nil {
 		inner = &http.Client{Transport: SharedRoundTripper()}
@@ -44,7 +44,6 @@ type transport struct {
 func (t transport) Do(req *http.Request) (*http.Response, error) {
 	resp, err := t.send(req)
 	traceResponse(req.Context(), resp)
-	noteDeletion(req, resp)
 	return resp, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -19,6 +20,9 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 	r.state.BeginUnregister(r.Situation())
 	defer r.client.Seen.MarkDeleting(connection.ID)()
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
+	if acceptsDeletion(r.response) {
+		r.noteDeletion(model.ActionUnregister, effects.Deleted)
+	}
 	switch {
 	case errors.Is(err, tidbcloud.ErrNotFound), errs.Rejected(err) && !errors.Is(err, failure.ErrTemporary) &&
 		!errors.Is(err, failure.ErrAuthentication) && !errors.Is(err, failure.ErrPermission):
@@ -66,6 +70,7 @@ func (r *Run) beginDelete(ctx context.Context) error {
 	defer r.client.Seen.MarkDeleting(now.Connection.ID, now.NetworkInterfaceID)()
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.ID, nil)
 	missing := r.response != nil && r.response.StatusCode == http.StatusNoContent
+	r.noteDeletion(model.ActionDeleteEndpoint, azureOutcome(missing, err))
 	r.keepOwner(!missing && !errs.Rejected(err))
 	switch {
 	case errors.Is(err, privatelink.ErrNotFound):

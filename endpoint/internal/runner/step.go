@@ -108,6 +108,7 @@ func (r *Run) choose() (err error) {
 		if s.Situation = r.Situation(); s.Retired() {
 			r.endpoint.DoubtIfDeleted(s.DeletedAt)
 		}
+		r.noteDeletionInProgress(s.Endpoint)
 	}
 	r.state.Memory, r.pause, err = decide.Next(r.goal, r.spec, r.client.Timing(), r.state.Memory, s)
 	if err == nil {
@@ -118,7 +119,7 @@ func (r *Run) choose() (err error) {
 			r.endpoint.Identify(false)
 		}
 		if warning := r.TagWarning(); warning != "" {
-			r.effects.Note(r.endpoint.ID, func(o *effects.Endpoint) { o.TagsDiffer = true })
+			r.effects.Note(r.endpoint.ID, func(o *effects.Endpoint) { o.TagDifference = warning })
 			r.report(remote.StepTags, r.Resource(), "different", warning)
 		}
 	}

@@ -66,10 +66,10 @@ apply your tags instead, pass --update-tags.`,
 // existing endpoint.
 func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint.Spec, inferredSubnet bool) (*output.Document, error) {
 	ctx, record := effects.NewContext(ctx)
-	ctx, seen := observe(ctx)
 	ep, err := s.Client.Connect(ctx, spec, nil)
+	did := record.Of(spec.ID())
 	if err != nil {
-		if inferredSubnet && seen.deleting {
+		if inferredSubnet && did.SawDeletion {
 			a.ResumeFlags = warnOfLostSubnet(s, spec)
 		}
 		a.ResumeFlags = append(a.ResumeFlags, warnOfLostOwner(s, spec, record)...)
@@ -80,7 +80,7 @@ func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint
 	if d.Warnings = views.OutageWarning(service, ep.Snapshot()); d.Warnings == nil {
 		d.Next = opening(ctx, a.Machine, ep)
 	}
-	if warning := seen.otherTags; warning != "" {
+	if warning := did.TagDifference; warning != "" {
 		if !spec.UpdateTags {
 			warning += "; to apply the tags, add --update-tags"
 		}

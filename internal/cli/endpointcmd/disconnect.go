@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -123,9 +124,8 @@ func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Sess
 	}
 
 	id := found.Spec.EndpointID
-	var deleted endpoint.Deleted
-	ctx, seen := observe(ctx)
-	if err := s.Client.Disconnect(ctx, approved.spec, &endpoint.DisconnectOptions{Deleted: &deleted}); err != nil {
+	ctx, record := effects.NewContext(ctx)
+	if err := s.Client.Disconnect(ctx, approved.spec, nil); err != nil {
 		if found.Searched { // the search may have relied on the part that is now deleted
 			a.ResumeFlags = []string{"--subscription", id.SubscriptionID, "--resource-group", id.ResourceGroupName}
 			if ctx.Err() == nil { // otherwise the resume command is printed
@@ -134,10 +134,11 @@ func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Sess
 		}
 		return nil, approved.explain(err)
 	}
-	found.Leftovers = found.Remaining(ctx, s, seen.unregistered)
-	view := disconnectView{ID: id.String(), Deleted: deleted.PrivateEndpoint || deleted.Registration}
+	did := record.Of(id)
+	found.Leftovers = found.Remaining(ctx, s, did.Registration == effects.Deleted)
+	view := disconnectView{ID: id.String(), Deleted: did.MayHaveDeleted()}
 	view.Disconnected = view.Deleted || !found.InDoubt
-	return disconnectDocument(view, view.ID, seen.deleting), nil
+	return disconnectDocument(view, view.ID, did.SawDeletion), nil
 }
 
 // find selects the endpoint. It repeats a search that finds no endpoint or no cluster, because a stale

@@ -93,7 +93,7 @@ func (r *Run) adopt(ctx context.Context, progress Progress, entries []Item) {
 	client := clientext.ForFleet(r.client, r.adoption())
 	for result := range client.ConnectAll(ctx, specs, &endpoint.ConnectAllOptions{Concurrency: r.options.Concurrency}) {
 		items[result.Index].Err = result.Err
-		if did := record.Of(result.Spec.EndpointID); result.Err != nil || did.TagsUpdated && !did.TagsDiffer {
+		if did := record.Of(result.Spec.EndpointID); result.Err != nil || did.TagsUpdated && did.TagDifference == "" {
 			r.finishAdoption(ctx, progress, items[result.Index])
 			items[result.Index] = nil
 		}

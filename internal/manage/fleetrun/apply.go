@@ -145,7 +145,7 @@ func (r *Run) skipConnected(ctx context.Context, progress Progress, entries []It
 func (r *Run) warnOfTags(entries []Item, record *effects.Record) {
 	var names []string
 	for _, item := range entries {
-		if record.Of(item.Spec.EndpointID).TagsDiffer {
+		if record.Of(item.Spec.EndpointID).TagDifference != "" {
 			names = append(names, item.Spec.EndpointID.Name)
 		}
 	}

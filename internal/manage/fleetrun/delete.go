@@ -166,7 +166,7 @@ func (r *Run) delete(ctx context.Context, progress Progress, allowed func(checkT
 	var unfinished []string
 	for _, item := range items {
 		if did := record.Of(item.Spec.EndpointID); item.Err != nil {
-			if did.Deleted || did.Unregistered {
+			if did.PrivateEndpoint == effects.Deleted || did.Registration == effects.Deleted {
 				unfinished = append(unfinished, item.Spec.EndpointID.Name)
 			}
 			item.Spec.NodeGroup = nodeGroups[item.Spec.NodeGroup]
@@ -185,7 +185,7 @@ func (r *Run) warnOfFailedDeletion(ctx context.Context, item Item, did effects.E
 		cause, remedy := r.options.Wording.describe(err)
 		r.warnf("%s", strings.TrimSuffix(strings.TrimSuffix(cause, ".")+"; "+remedy, "; "))
 	}
-	if halfway := did.MayHaveDeleted && (!did.Deleted || !did.Unregistered); halfway && !listed && !errors.Is(err, endpoint.ErrMismatch) {
+	if halfway := did.MayHaveDeleted() && (did.PrivateEndpoint != effects.Deleted || did.Registration != effects.Deleted); halfway && !listed && !errors.Is(err, endpoint.ErrMismatch) {
 		r.warnf("the deletion of %s did not finish, so the private endpoint or its registration may remain, and another run may not find it; to finish the deletion, %s",
 			item.Spec.EndpointID.Name, r.options.Wording.howToDisconnect(item.Spec))
 	}

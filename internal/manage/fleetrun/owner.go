@@ -66,7 +66,7 @@ func (r *Run) warnOfCreated(ctx context.Context, entries []Item, record *effects
 	var items []*Item
 	var ids []privatelink.PrivateEndpointID
 	for i, item := range entries {
-		if did := record.Of(item.Spec.EndpointID); did.CreationTried || did.MayHaveDeleted {
+		if did := record.Of(item.Spec.EndpointID); did.CreationTried || did.MayHaveDeleted() {
 			items, ids = append(items, &entries[i]), append(ids, item.Spec.EndpointID)
 		}
 	}

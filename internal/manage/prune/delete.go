@@ -136,7 +136,7 @@ func (d *deletion) next(ctx context.Context) []int {
 		capacity = int(min(float64(capacity), (float64(time.Until(deadline))/float64(d.Minute())-overhead)*safePerMinute))
 	}
 	for _, i := range d.active {
-		if !d.record.Of(d.targets[i].Spec.EndpointID).Unregistered {
+		if d.record.Of(d.targets[i].Spec.EndpointID).Registration != effects.Deleted {
 			open++
 		}
 	}
@@ -205,17 +205,17 @@ func (d *deletion) finishRegistrations(expired context.Context) {
 	concurrently(len(members), d.Concurrency, func(k int) {
 		id, c := members[k].Spec.EndpointID, members[k].Endpoint.Connection
 		did := d.record.Of(id)
-		if !did.MayHaveDeleted || did.Unregistered || c.ID == "" || !lasting(tidbcloud.EndpointState(c.Status)) {
+		if !did.MayHaveDeleted() || did.Registration == effects.Deleted || c.ID == "" || !lasting(tidbcloud.EndpointState(c.Status)) {
 			return
 		}
-		if !did.Deleted { // the response was lost
+		if did.PrivateEndpoint != effects.Deleted { // the response was lost
 			e, err := inventory.Get(ctx, d.Client.Azure(), id)
 			if !errors.Is(err, endpoint.ErrNotFound) && e.ProvisioningState != privatelink.ProvisioningStateDeleting {
 				return
 			}
 		}
 		if _, err := d.Client.TiDB().BeginDeletePrivateEndpointConnection(ctx, c.NodeGroup.Cluster, c.NodeGroup.ID, c.ID, nil); err == nil {
-			d.record.Note(id, func(e *effects.Endpoint) { e.Deleted, e.Unregistered = true, true })
+			d.record.Note(id, func(e *effects.Endpoint) { e.PrivateEndpoint, e.Registration = effects.Deleted, effects.Deleted })
 		}
 	})
 }
