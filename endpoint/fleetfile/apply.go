@@ -32,8 +32,9 @@ type Result struct {
 // The error joins the errors of the items, and reports a repeated problem once. The result is valid even
 // then. Nothing is rolled back. A plan can be applied only once, so make a new plan to resume.
 //
-// After the context's deadline, Apply can take about another minute to delete the registrations of the private
-// endpoints that it has deleted, because a new plan could not find them. It stops at once if the context is canceled.
+// After the context's deadline, Apply starts nothing new, but finishes the deletions in progress, because a new
+// plan could not find their registrations. That takes at most about 4 minutes, plus 1 for every 1,500
+// planned deletions after the first 1,500. Apply stops at once if the context is canceled, and warns of what remains.
 func (p *Plan) Apply(ctx context.Context, options *ApplyOptions) (Result, error) {
 	run := p.run.Swap(nil)
 	if run == nil {

@@ -80,7 +80,7 @@ func measureFleet(t *testing.T, n int) map[string]uint64 {
 			{"status -A", "Active", exit.Done, n, n, 90 * time.Second},
 			{"export -A", "- endpoint:", exit.Done, n, n, 90 * time.Second},
 			{"fleet -f - --prune --yes", "Deleted", exit.Done, 1, n - 1, 6 * time.Minute},
-			{"fleet -f - --delete --yes --timeout 1h", "Deleted", exit.Done, n - 1, 0, 40 * time.Minute},
+			{"fleet -f - --delete --yes --timeout 1h", "Deleted", exit.Done, n - 1, 0, 45 * time.Minute},
 		} {
 			time.Sleep(time.Hour) // the rate limits recover
 			var before, after runtime.MemStats

@@ -69,6 +69,9 @@ type Policy struct {
 	// the named fleet owns.
 	Adopt     bool
 	AdoptFrom string
+	// Stop, once it is closed, fails every removal that has not deleted anything yet. The other removals
+	// continue, because their tags may be gone. It may be nil.
+	Stop <-chan struct{}
 }
 
 // Adopts reports whether the fleet may take the endpoint that has these tags.

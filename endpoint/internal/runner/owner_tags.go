@@ -47,11 +47,23 @@ func (r *Run) keepOwner(mayHaveDeleted bool) {
 	}
 }
 
-// requireOwnerTag returns an error if a named fleet is about to remove an endpoint that it no longer owns.
-func (r *Run) requireOwnerTag() error {
+// checkFleetPolicy returns an error if the run removes an endpoint for a named fleet, and must not continue.
+func (r *Run) checkFleetPolicy() error {
 	if r.client.fleet == nil || !r.goal.Removes {
 		return nil
 	}
+	select {
+	case <-r.client.fleet.Stop:
+		if !r.state.Changed() {
+			return &failure.Error{Op: errs.OpDisconnect, Resource: r.Resource(), Found: "the fleet was stopped", Err: failure.CodeCanceled}
+		}
+	default:
+	}
+	return r.requireOwnerTag()
+}
+
+// requireOwnerTag returns an error if the client's fleet no longer owns the endpoint.
+func (r *Run) requireOwnerTag() error {
 	e, tags := r.endpoint.Tagged()
 	if e.ProvisioningState == "" || ownertag.Owns(r.client.fleet.Fleet, tags) {
 		return nil

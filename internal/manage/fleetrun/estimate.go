@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
@@ -29,7 +30,7 @@ func (r *Run) estimate() (minutes, changes int) {
 func (r *Run) CheckTimeout(ctx context.Context) (warnings []string) {
 	minutes, changes := r.estimate()
 	advised := minutes + minutes/4 + 5
-	if minutes > 0 && endsWithin(ctx, time.Duration(minutes)*r.fleet.Minute()) {
+	if minutes > 0 && endsWithin(ctx, clientext.Clock(r.client).Real(time.Duration(minutes)*time.Minute)) {
 		const slow = "creating or deleting %s usually takes about %s, which is more than {timeout} leaves; allow %d minutes, or {again} to resume after the timeout"
 		warnings = append(warnings, fmt.Sprintf(r.options.Wording.format(slow), problem.Counted(changes, "endpoint"), problem.Counted(minutes, "minute"), advised))
 	}

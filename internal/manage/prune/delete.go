@@ -9,31 +9,14 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// A working endpoint is deleted from Azure first, and its ownership tags disappear with it. Its registration
-// then waits for TiDB Cloud's rate limit. These limits bound the registrations that a stopped run leaves.
-const (
-	// usualOpen keeps TiDB Cloud's rate limit busy while the next deletions are prepared.
-	usualOpen = 400
-	// openShare raises usualOpen to a fraction of a larger plan. Each group of new deletions needs a list of
-	// all registrations, so a fixed size would make the requests grow quadratically.
-	openShare = 4
-	// minOpen deletions start whatever the deadline. Their registrations fit in the grace period.
-	minOpen = 50
-	// safePerMinute is a cautious estimate of the deletions per minute, of TiDB Cloud's 100 requests.
-	safePerMinute = 60
-)
-
-// Minute returns the real time in which a minute passes for the clouds. A client on an accelerated clock
-// has a shorter ConfirmAfter than the default of 2 minutes.
-func (f Fleet) Minute() time.Duration { return max(1, min(time.Minute, f.Client.ConfirmAfter()/2)) }
+const opDelete = "delete endpoint"
 
 // Delete deletes the targets of a plan from both clouds, and yields the index and result of every target
 // as it finishes. A target that has an error is skipped.
@@ -41,16 +24,16 @@ func (f Fleet) Minute() time.Duration { return max(1, min(time.Minute, f.Client.
 // Unless guard is nil, it runs once, as the last step before the first deletion. Its error becomes the error
 // of every target that has none. A guard that waits must call checkTargets to refresh the earlier checks.
 //
-// After the context's deadline, Delete can take another minute to delete the registrations of the private
-// endpoints that it has deleted. It stops at once if the context is canceled.
+// After the context's deadline, Delete starts nothing new, and has a grace period to finish the deletions that it
+// has started. It stops at once if the context is canceled, unless [Fleet].Abort is set.
 func (f Fleet) Delete(ctx context.Context, targets []Target, guard func(checkTargets func()) error) iter.Seq2[int, error] {
 	return func(yield func(int, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		ctx, record := effects.NewContext(ctx)
-		wanted := true
 		d := &deletion{Fleet: f, targets: slices.Clone(targets), record: record}
-		d.Client = f.asOwner()
+		d.Client = clientext.ForFleet(f.Client, ownertag.Policy{Fleet: f.Name, Stop: ctx.Done()})
+		wanted := true
 		d.report = func(i int, err error) {
 			if wanted = wanted && yield(i, err); !wanted {
 				cancel()
@@ -70,6 +53,11 @@ type deletion struct {
 
 	scheduler       endpoint.Fleet
 	waiting, active []int // indexes of targets
+	leftovers       int   // the number of deletions that have failed half done
+}
+
+func (d *deletion) effectsOn(i int) effects.Endpoint {
+	return d.record.Of(d.targets[i].Spec.EndpointID)
 }
 
 func (d *deletion) run(ctx context.Context, guard func(checkTargets func()) error) {
@@ -100,51 +88,80 @@ func (d *deletion) run(ctx context.Context, guard func(checkTargets func()) erro
 	for _, i := range d.waiting {
 		d.report(i, stopped)
 	}
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		d.finishRegistrations(ctx)
-	}
 	for _, i := range d.active {
-		d.report(i, failure.Advise(&endpoint.Error{
-			Op: "delete endpoint", Resource: d.targets[i].Spec.EndpointID.String(), Err: stopped,
-			Found: "the deletion did not finish, so its registration may remain in TiDB Cloud",
-		}, "delete the endpoint again[ with {Client.Disconnect}]"))
+		d.fail(i, &endpoint.Error{
+			Op: opDelete, Resource: d.targets[i].Spec.EndpointID.String(), Err: cmp.Or(ctx.Err(), stopped),
+			Found:  "the deletion did not finish, so the private endpoint or its registration may remain",
+			Remedy: "follow the warnings, then apply the file again",
+		})
 	}
 }
 
 // schedule starts the checked targets, and then steps the scheduler and adds targets until none is left.
+// It returns why the targets that are still waiting were not started.
 func (d *deletion) schedule(ctx context.Context, checked []int) error {
+	work, cancel := d.withGrace(ctx)
+	defer cancel()
 	for ctx.Err() == nil {
 		if err := d.start(checked); err != nil {
 			return err
 		}
-		step, err := d.Client.StepFleet(ctx, &d.scheduler, &endpoint.StepFleetOptions{Concurrency: d.Concurrency})
-		if d.collect(); err != nil || len(d.waiting)+len(d.active) == 0 {
+		due, err := d.step(work)
+		if err != nil && ctx.Err() == nil {
 			return err
 		}
-		if checked = d.next(ctx); len(checked) == 0 {
-			_ = pipeline.Sleep(ctx, time.Until(step.Next))
+		checked = d.next(ctx)
+		switch {
+		case len(checked) > 0, ctx.Err() != nil:
+		case len(d.active) > 0:
+			_ = pipeline.Sleep(ctx, time.Until(due))
+		case len(d.waiting) > 0:
+			return &endpoint.Error{
+				Op: opDelete, Err: endpoint.CodeNotReady, Found: "not started, because too many other deletions have left their registration in TiDB Cloud",
+				Remedy: "fix the cause of their errors, then apply the file again",
+			}
+		default:
+			return nil
 		}
 	}
-	return ctx.Err()
+	d.finishStarted(work)
+	return &endpoint.Error{Op: opDelete, Err: ctx.Err(), Found: "not started: " + ctx.Err().Error(), Remedy: "apply the file again"}
 }
 
-// next checks and returns the first waiting targets, as many as may start now.
-func (d *deletion) next(ctx context.Context) []int {
-	capacity, open := max(usualOpen, len(d.targets)/openShare), 0
-	if deadline, ok := ctx.Deadline(); ok {
-		const overhead = 2 // minutes, for the reads and for Azure
-		capacity = int(min(float64(capacity), (float64(time.Until(deadline))/float64(d.Minute())-overhead)*safePerMinute))
+// step takes one step of the scheduler, and returns when the next one is due.
+func (d *deletion) step(ctx context.Context) (time.Time, error) {
+	step, err := d.Client.StepFleet(ctx, &d.scheduler, &endpoint.StepFleetOptions{Concurrency: d.Concurrency})
+	d.collect()
+	return step.Next, err
+}
+
+// finishStarted returns the targets that are still intact to the waiting ones, and finishes the others.
+func (d *deletion) finishStarted(ctx context.Context) {
+	d.active = slices.DeleteFunc(d.active, func(i int) bool {
+		if d.effectsOn(i).MayHaveDeleted() {
+			return false
+		}
+		d.scheduler.Release(d.targets[i].Spec.EndpointID)
+		d.waiting = append(d.waiting, i)
+		return true
+	})
+	if len(d.active) == 0 || ctx.Err() != nil {
+		return
 	}
-	for _, i := range d.active {
-		if d.record.Of(d.targets[i].Spec.EndpointID).Registration != effects.Deleted {
-			open++
+	if d.Finishing != nil {
+		d.Finishing(len(d.active), d.graceMinutes())
+	}
+	for {
+		due, err := d.step(ctx)
+		if err != nil || len(d.active) == 0 || pipeline.Sleep(ctx, time.Until(due)) != nil {
+			return
 		}
 	}
-	// New members need a new list of all registrations, so they start in large groups.
-	if capacity = max(capacity, minOpen); open > capacity/2 {
-		return nil
-	}
-	next := d.waiting[:min(len(d.waiting), capacity-open)]
+}
+
+// next checks and returns the waiting targets that may start now.
+func (d *deletion) next(ctx context.Context) []int {
+	next := d.fitting()
 	d.check(ctx, next)
 	return next
 }
@@ -169,7 +186,9 @@ func (d *deletion) start(checked []int) error {
 		if err := cmp.Or(d.targets[i].Err, new(endpoint.Fleet).Check(spec)); err != nil {
 			d.report(i, err)
 		} else {
-			specs, ids, d.active = append(specs, spec), append(ids, spec.EndpointID), append(d.active, i)
+			specs = append(specs, spec)
+			ids = append(ids, spec.EndpointID)
+			d.active = append(d.active, i)
 		}
 	}
 	if len(specs) == 0 {
@@ -183,39 +202,27 @@ func (d *deletion) start(checked []int) error {
 // collect reports the deletions that have finished or failed.
 func (d *deletion) collect() {
 	d.active = slices.DeleteFunc(d.active, func(i int) bool {
-		id := d.targets[i].Spec.EndpointID
-		m, remains := d.scheduler.Member(id) // a deleted endpoint has left the scheduler
-		if remains && m.Err == nil {
+		switch m, remains := d.scheduler.Member(d.targets[i].Spec.EndpointID); {
+		case !remains: // a deleted endpoint has left the scheduler
+			d.report(i, nil)
+		case m.Err == nil:
 			return false
+		case errors.Is(m.Err, endpoint.CodeCanceled) && !d.effectsOn(i).MayHaveDeleted():
+			return false // the policy has stopped it, and finishStarted follows
+		default:
+			d.fail(i, m.Err)
 		}
-		d.scheduler.Release(id)
-		d.report(i, m.Err)
 		return true
 	})
 }
 
-// finishRegistrations deletes the registrations whose private endpoint Azure has agreed to delete, without
-// waiting for Azure. Another run could not prove that they are the fleet's. If Azure's operation fails, the
-// endpoint keeps its tags, so another run deletes it.
-func (d *deletion) finishRegistrations(expired context.Context) {
-	const margin = 10 * time.Second // after one window of the rate limit
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(expired), d.Minute()+margin)
-	defer cancel()
-	members := d.scheduler.Members()
-	concurrently(len(members), d.Concurrency, func(k int) {
-		id, c := members[k].Spec.EndpointID, members[k].Endpoint.Connection
-		did := d.record.Of(id)
-		if !did.MayHaveDeleted() || did.Registration == effects.Deleted || c.ID == "" || !lasting(tidbcloud.EndpointState(c.Status)) {
-			return
-		}
-		if did.PrivateEndpoint != effects.Deleted { // the response was lost
-			e, err := inventory.Get(ctx, d.Client.Azure(), id)
-			if !errors.Is(err, endpoint.ErrNotFound) && e.ProvisioningState != privatelink.ProvisioningStateDeleting {
-				return
-			}
-		}
-		if _, err := d.Client.TiDB().BeginDeletePrivateEndpointConnection(ctx, c.NodeGroup.Cluster, c.NodeGroup.ID, c.ID, nil); err == nil {
-			d.record.Note(id, func(e *effects.Endpoint) { e.PrivateEndpoint, e.Registration = effects.Deleted, effects.Deleted })
-		}
-	})
+// fail gives up on an active target. If it is half done, it keeps its place in the window.
+func (d *deletion) fail(i int, err error) {
+	id := d.targets[i].Spec.EndpointID
+	if m, _ := d.scheduler.Member(id); leavesRegistration(m, d.effectsOn(i)) {
+		d.leftovers++
+		err = &LeftoverError{err}
+	}
+	d.scheduler.Release(id)
+	d.report(i, err)
 }

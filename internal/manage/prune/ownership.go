@@ -27,6 +27,11 @@ type Fleet struct {
 	Client *endpoint.Client
 	// Concurrency limits the concurrent requests to each cloud; 0 is the default.
 	Concurrency int
+	// Abort, unless it is nil, makes [Fleet.Delete] treat a cancellation like a deadline. Closing it then ends
+	// the grace period.
+	Abort <-chan struct{}
+	// Finishing, unless it is nil, is called when [Fleet.Delete] uses its grace period for some deletions.
+	Finishing func(deletions, maxMinutes int)
 }
 
 // asOwner returns a client that checks the ownership tags in its last read before each change.
