@@ -30,6 +30,12 @@ const (
 	EndpointStateDisconnected EndpointState = "Disconnected"
 	// EndpointStateDeleting means that TiDB Cloud is deleting the registration.
 	EndpointStateDeleting EndpointState = "Deleting"
+	// EndpointStateGone means that an Active endpoint was deleted in Azure, and its registration
+	// remains. Azure can assign its IP address to the next endpoint in the subnet.
+	EndpointStateGone EndpointState = "Gone"
+	// EndpointStateWrongAddress means that the endpoint is Active, but is registered with the IP
+	// address 192.0.2.1. Its host name therefore does not resolve to it.
+	EndpointStateWrongAddress EndpointState = "WrongAddress"
 )
 
 // PossibleEndpointStates returns all states.
@@ -37,6 +43,7 @@ func PossibleEndpointStates() []EndpointState {
 	return []EndpointState{
 		EndpointStateCreating, EndpointStateDiscovered, EndpointStatePending, EndpointStateActive,
 		EndpointStateFailed, EndpointStateRejected, EndpointStateDisconnected, EndpointStateDeleting,
+		EndpointStateGone, EndpointStateWrongAddress,
 	}
 }
 

@@ -44,6 +44,8 @@ func TestAddEndpointInEachState(t *testing.T) {
 		"Rejected":     {"Succeeded Rejected DISCOVERED", "Succeeded Rejected DISCOVERED"},
 		"Disconnected": {"Succeeded Disconnected ACTIVE", "Succeeded Disconnected ACTIVE"},
 		"Deleting":     {"Succeeded Approved DELETING", "Succeeded Disconnected"},
+		"Gone":         {"ACTIVE", "ACTIVE"},
+		"WrongAddress": {"Succeeded Approved ACTIVE", "Succeeded Approved ACTIVE"},
 	}
 	w := simtest.With(t, &simulator.Options{Record: true})
 	start, ids := w.Sim.Now(), map[simulator.EndpointState]string{}

@@ -41,13 +41,13 @@ func TestConnectFromEachState(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: state})
-				if n := len(clouds.Simulator.Snapshot().PrivateEndpoints); n != 1 {
-					t.Fatalf("got %d private endpoints, want 1", n)
+				if _, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil {
+					t.Fatal(err)
 				}
-				var want error
+				want := endpoint.ErrUnusable
 				switch state {
-				case simulator.EndpointStateFailed, simulator.EndpointStateRejected, simulator.EndpointStateDisconnected, simulator.EndpointStateDeleting:
-					want = endpoint.ErrUnusable
+				case simulator.EndpointStateCreating, simulator.EndpointStateDiscovered, simulator.EndpointStatePending, simulator.EndpointStateActive:
+					want = nil
 				}
 				if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, want) {
 					t.Errorf("got %v, want %v", err, want)

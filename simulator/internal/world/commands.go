@@ -57,7 +57,7 @@ var commands = []backdoor.Command[*State]{
 			return SubnetResult{id}, err
 		}),
 	backdoor.Define(backdoor.Command[*State]{Name: "AddEndpoint", Recorded: true, Prompt: true,
-		Does: "adds a private endpoint that is already Active (default), Creating, Discovered, Pending, Failed, Rejected, Disconnected or Deleting"},
+		Does: "adds a private endpoint that is already Active (default), Creating, Discovered, Pending, Failed, Rejected, Disconnected, Deleting, Gone or WrongAddress"},
 		func(s *State, now time.Time, a Endpoint) (EndpointResult, error) {
 			id, err := s.addEndpoint(now, a)
 			return EndpointResult{id}, err

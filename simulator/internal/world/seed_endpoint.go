@@ -45,9 +45,14 @@ const (
 	rejected     = "Rejected"
 	disconnected = "Disconnected"
 	deleting     = "Deleting"
+	gone         = "Gone"
+	wrongAddress = "WrongAddress"
 )
 
-var endpointStates = []string{creating, discovered, pending, active, failed, rejected, disconnected, deleting}
+var endpointStates = []string{creating, discovered, pending, active, failed, rejected, disconnected, deleting, gone, wrongAddress}
+
+// unusedAddress is reserved for documentation (RFC 5737), so it does not point to another endpoint.
+const unusedAddress = "192.0.2.1"
 
 // addEndpoint creates a private endpoint and takes it to the requested state at once. It uses the
 // same code as client requests, with zero durations for the steps that must be complete.
@@ -90,13 +95,19 @@ func (s *State) addEndpoint(now time.Time, e Endpoint) (endpointID string, err e
 		s.tidb.FailingAcceptances.Add(group.Cluster.ID, kernel.Failure{Message: cmp.Or(e.Message, acceptanceFailed)})
 	}
 	conn := s.tidb.ConnectionTo(group, pe.ID)
-	s.tidb.Register(now, conn, pe.Address().String())
+	address := pe.Address().String()
+	if state == wrongAddress {
+		address = unusedAddress
+	}
+	s.tidb.Register(now, conn, address)
 	s.kernel.Settle(now)
 	switch state {
 	case disconnected:
 		network.Disconnect(s.arm, now, pe.Connection)
 	case deleting:
 		s.tidb.BeginDeletion(now, conn)
+	case gone:
+		s.arm.Remove(now, pe)
 	}
 	return pe.ID, nil
 }
