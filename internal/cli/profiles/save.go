@@ -1,6 +1,7 @@
 package profiles
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -54,18 +55,15 @@ func ChangeSetting(file, profile, key, value string) error {
 // lockProfiles keeps concurrent commands from overwriting each other's changes. It returns the path of
 // the file without symbolic links.
 func lockProfiles(file string) (target string, lock *statefile.File, err error) {
-	const timeout, pause = 10 * time.Second, 20 * time.Millisecond
+	const timeout = 10 * time.Second
 	if target, err = statefile.LinkTarget(file); err != nil {
 		return "", nil, err
 	}
 	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
 		return "", nil, err
 	}
-	for start := time.Now(); ; time.Sleep(pause) {
-		if lock, err = statefile.Open(target); !errors.Is(err, statefile.ErrInUse) || time.Since(start) >= timeout {
-			return target, lock, err
-		}
-	}
+	lock, err = statefile.OpenWait(context.Background(), target, timeout)
+	return target, lock, err
 }
 
 // replaceFile writes a file atomically. It keeps the file's permissions.

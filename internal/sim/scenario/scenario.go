@@ -139,11 +139,16 @@ func Read(path string) (*Scenario, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
-	data, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
+	return ReadFrom(path, f)
+}
+
+// ReadFrom is like [Read] for a file that is already open. Errors about the content begin with name.
+func ReadFrom(name string, r io.Reader) (*Scenario, error) {
+	data, err := io.ReadAll(io.LimitReader(r, maxFileSize+1))
 	if err != nil {
 		return nil, err
 	}
-	return Parse(path, data)
+	return Parse(name, data)
 }
 
 // Parse decodes a scenario and fills in the defaults that other entries refer to. Errors begin with name.

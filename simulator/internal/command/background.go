@@ -19,14 +19,14 @@ const readyLine = "# ready\n"
 const childVariable = "PRIVATELINKSIM_BACKGROUND_CHILD"
 
 // startInBackground starts the server as another process with the same arguments. It returns when
-// that server is ready, or with the server's error. The server inherits no standard stream, because
+// that server is ready, or with the server's error. The server keeps no standard stream, because
 // CI steps and command substitutions wait until these are closed.
 func startInBackground(ctx context.Context, name string, c config, args []string, out, log io.Writer) error {
 	logFile, err := os.CreateTemp("", name+"-*.log")
 	if err != nil {
 		return fmt.Errorf("cannot create the log file for -background: %w; set TMPDIR to a writable directory", err)
 	}
-	variables, err := startChild(ctx, args, logFile)
+	variables, err := startChild(ctx, args, c.scenario, logFile)
 	_ = logFile.Close() // only the server writes to it
 	if err != nil {
 		logged, _ := os.ReadFile(logFile.Name())
@@ -40,20 +40,30 @@ func startInBackground(ctx context.Context, name string, c config, args []string
 		_, err = io.WriteString(out, variables+readyLine)
 	}
 	if !c.quiet {
-		_, _ = fmt.Fprintf(log, "Web UI: %s/_sim/\nLog: %s\nTo stop the server, run: kill %s\n",
-			exported(variables, "PRIVATELINKSIM_URL"), logFile.Name(), exported(variables, "PRIVATELINKSIM_PID"))
+		url := exported(variables, "PRIVATELINKSIM_URL")
+		_, _ = fmt.Fprintf(log, "Web UI: %s/_sim/\nLog: %s\nTo stop the server, run: %s\n", url, logFile.Name(), stopCommand(name, c, url))
 	}
 	return err
 }
 
 // startChild starts the server and returns what it prints before it is ready.
-func startChild(ctx context.Context, args []string, logFile *os.File) (variables string, err error) {
+func startChild(ctx context.Context, args []string, scenarioPath string, logFile *os.File) (variables string, err error) {
 	program, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
 	server := exec.Command(program, args...)
 	server.Env, server.Stderr = append(os.Environ(), childVariable+"="+logFile.Name()), logFile
+	server.SysProcAttr = detached()
+	if scenarioPath != "" {
+		// A path such as /dev/stdin has another meaning in the server's process.
+		file, err := openScenario(scenarioPath)
+		if err != nil {
+			return "", fmt.Errorf("-scenario: %w", err)
+		}
+		defer func() { _ = file.Close() }()
+		server.Stdin = file
+	}
 	output, err := server.StdoutPipe()
 	if err != nil {
 		return "", err
@@ -78,8 +88,8 @@ func startChild(ctx context.Context, args []string, logFile *os.File) (variables
 // exported returns the value of a variable in the server's output.
 func exported(variables, name string) string {
 	_, rest, _ := strings.Cut(variables, "export "+name+"='")
-	value, _, _ := strings.Cut(rest, "'")
-	return value
+	value, _, _ := strings.Cut(rest, "'\n")
+	return strings.ReplaceAll(value, `'\''`, "'")
 }
 
 // removeIfEmpty removes a log file that has nothing to report.

@@ -77,46 +77,15 @@ func runUntil(ctx, hurry context.Context, name string, o Options, args []string,
 	if c.health {
 		return askHealth(ctx, c)
 	}
+	if c.stop {
+		return askStop(ctx, c)
+	}
 	if c.background && c.logFile == "" {
 		return startInBackground(ctx, name, c, args, out, log)
 	}
-	s, err := start(c, log)
+	s, err := listen(ctx, c, log)
 	if err != nil {
 		return err
 	}
-	s.hurry = hurry
-	defer s.cleanup()
-	env := s.environment()
-	if c.env != "" {
-		if err := writeWithMode(c.env, env, c.envMode); err != nil {
-			s.stop()
-			return fmt.Errorf("cannot write the -env file: %w", err)
-		}
-	}
-	// The file contains the seed, so the credentials and the CA survive even an immediate kill.
-	if s.saver != nil && !s.world.loaded {
-		if err := s.saver.save(); err != nil {
-			s.stop()
-			return err
-		}
-	}
-	if _, err := io.WriteString(out, env+readyLine); err != nil {
-		s.stop()
-		return err
-	}
-	if !c.quiet && c.logFile == "" {
-		fmt.Fprintln(log, "Web UI: "+s.url+"/_sim/")
-	}
-	if s.gateway != nil {
-		if c.logFile != "" {
-			out = log // the parent process closes standard output after readyLine
-		}
-		stop := s.gateway.start(out)
-		defer stop()
-	}
-	if err := s.wait(ctx); err != nil {
-		return err
-	}
-	removeIfEmpty(c.logFile)
-	return nil
+	return s.shutDown(hurry, s.serve(ctx, out))
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // handler serves the clouds, the control API and the page of the world.
-func (w *world) handler(g *gateway, environment func() string) http.Handler {
+func (w *world) handler(g *gateway, environment func() string, stop *stopper) http.Handler {
 	host, _, _ := net.SplitHostPort(w.config.listen)
 	if len(w.config.names) > 0 {
 		host = w.config.names[0]
@@ -20,6 +20,7 @@ func (w *world) handler(g *gateway, environment func() string) http.Handler {
 	routes := map[string]http.Handler{
 		"PUT /_sim/state":     http.HandlerFunc(w.putState),
 		"POST /_sim/reset":    http.HandlerFunc(w.postReset),
+		"POST " + stopPath:    http.HandlerFunc(stop.postStop),
 		"GET /_sim/endpoints": http.HandlerFunc(g.serveList),
 		"GET /_sim/environment": http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
 			rw.Header().Set("Content-Type", "text/plain; charset=utf-8")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -35,11 +36,11 @@ func newTwoDoors(t *testing.T) *twoDoors {
 	t.Helper()
 	d := &twoDoors{t: t, used: map[string]bool{}}
 	for _, sim := range []**simulator.Simulator{&d.sim, &d.served} {
-		w, err := newWorld(config{seed: 1})
+		w, err := newWorld(t.Context(), config{seed: 1}, io.Discard)
 		if err != nil {
 			t.Fatal(err)
 		}
-		d.control = w.handler(nil, func() string { return "" })
+		d.control = w.handler(nil, func() string { return "" }, newStopper())
 		*sim = w.current.Load().sim
 	}
 	return d

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,7 +23,7 @@ func TestUnproxied(t *testing.T) {
 	}
 	t.Setenv("no_proxy", "example.com")
 	t.Setenv("NO_PROXY", "")
-	w, err := newWorld(config{})
+	w, err := newWorld(t.Context(), config{}, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -42,6 +43,10 @@ type config struct {
 	background bool
 	logFile    string // of a server that -background has started
 
+	stop    bool   // another process
+	stopURL string // the argument of -stop, or ""
+
+	strict  bool
 	plain   bool
 	quiet   bool
 	log     bool // of requests
@@ -56,15 +61,16 @@ const usage = `%[1]s simulates Azure Resource Manager, Microsoft Entra ID and th
 TiDB Cloud Dedicated API on one local HTTPS port.
 
 Usage: %[1]s [flags]
+       %[1]s -stop [-env FILE] [URL]
 
 Start the server, load its environment variables and send a request:
 
-  %[1]s -background -env sim.env
+  %[1]s -background -strict -env sim.env
   . ./sim.env
   curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" \
       "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
 
-To stop it, run: kill "$PRIVATELINKSIM_PID". Without -background, the server prints
+To stop it, run: %[1]s -stop. Without -background, the server prints
 its variables and the line "# ready", and runs until you interrupt it.
 
 The simulator starts with one cluster and one subnet. To start with other
@@ -109,6 +115,7 @@ Control API:
   PUT    /_sim/state              Replace the simulator state with an exported one
   POST   /_sim/reset              Reset the simulator to its scenario, keeping the same seed. Optional:
                                   {"scenario":{"endpoints":[{"name":"web","state":"Pending"}]},"speed":0}
+  POST   /_sim/stop               Stop the server; responds after the state is saved and the port is free
   POST   /_sim/inspect            Diagnose an endpoint, if this server supports it:
                                   {"clusterId":"1078","nodeGroupId":"1079","endpointId":"/subscriptions/..."}
   POST   /_sim/plan-disconnect    List the steps to delete an endpoint; same body as inspect
@@ -176,6 +183,8 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.StringVar(&names, "name", "", "comma-separated host `names` or IP addresses for the server certificate; the first is used in the exported URLs")
 	flags.StringVar(&c.ca, "ca", "", "write the server's CA certificate to this `file` and keep it after exit; SSL_CERT_FILE points to it")
 	flags.BoolVar(&c.background, "background", false, "start the server in the background and return when it is ready, or fail with its error; PRIVATELINKSIM_PID is its process ID")
+	flags.BoolVar(&c.stop, "stop", false, "stop a running server, and return after its state is saved and its port is free; the server is taken from the URL argument, -env, -listen or PRIVATELINKSIM_URL")
+	flags.BoolVar(&c.strict, "strict", false, "reject control API requests that contain a mistake, such as an unknown parameter or a pattern that can never match, instead of warning")
 	flags.BoolVar(&c.plain, "http", false, "serve plain HTTP instead of HTTPS (loopback addresses only)")
 	flags.BoolVar(&c.log, "log", false, "log every request to stderr")
 	flags.BoolVar(&c.quiet, "quiet", false, "do not log requests or print the web UI URL; -quiet=false is equivalent to -log")
@@ -196,8 +205,16 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	if err := setFromEnvironment(flags); err != nil {
 		return c, err
 	}
-	if flags.NArg() > 0 {
-		return c, fmt.Errorf("unexpected argument %q; run with -help for usage", flags.Arg(0))
+	arguments := flags.Args()
+	if c.stop && len(arguments) > 0 {
+		c.stopURL = arguments[0]
+		arguments = arguments[1:]
+	}
+	if slices.Contains(arguments, "stop") {
+		return c, fmt.Errorf(`unexpected argument "stop"; to stop a server, run: %s -stop`, name)
+	}
+	if len(arguments) > 0 {
+		return c, fmt.Errorf("unexpected argument %q; run with -help for usage", arguments[0])
 	}
 	mode, err := strconv.ParseUint(strings.TrimPrefix(envMode, "0o"), 8, 9)
 	if err != nil {
@@ -234,7 +251,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 		return c, fmt.Errorf("invalid -listen %q: %w; use host:port, such as 127.0.0.1:8443", c.listen, err)
 	case !loopback && c.plain:
 		return c, fmt.Errorf("-listen %q is not a loopback address, which -http requires; use 127.0.0.1 or remove -http", c.listen)
-	case !loopback && !expose:
+	case !loopback && !expose && !c.stop:
 		return c, fmt.Errorf("-listen %q is not a loopback address; use 127.0.0.1, or add -insecure-expose to allow access from other hosts", c.listen)
 	}
 	if address != "" {

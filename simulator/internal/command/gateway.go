@@ -1,6 +1,7 @@
 package command
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -23,7 +24,8 @@ type gateway struct {
 	entrances map[string]*entrance // by connection ID
 	refused   map[string]bool      // connections for which there was no listener
 	guests    sync.WaitGroup       // of all entrances
-	news      *announcer
+	messages  []string             // not yet announced
+	stopped   bool
 }
 
 func newGateway(w *world) *gateway {
@@ -47,17 +49,19 @@ func (g *gateway) look(next http.Handler) http.Handler {
 // start opens and closes entrances as the world changes, and writes down the address
 // of each, until stop is called. stop does not wait long for guests to go.
 func (g *gateway) start(out io.Writer) (stop func()) {
-	g.news = announce(out)
+	news := announce(out)
 	quit, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
 		for {
 			timer := time.NewTimer(g.refresh())
+			g.report(news)
 			select {
 			case <-g.changed:
 			case <-timer.C:
 			case <-quit:
-				g.closeBut(nil, nil)
+				g.close()
+				g.report(news)
 				g.guests.Wait()
 				timer.Stop()
 				return
@@ -71,8 +75,26 @@ func (g *gateway) start(out io.Writer) (stop func()) {
 		case <-done:
 		case <-time.After(farewell):
 		}
-		g.news.close()
+		news.close()
 	}
+}
+
+// report announces the messages that refresh has collected.
+func (g *gateway) report(news *announcer) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.messages) > 0 {
+		news.say("%s", strings.Join(g.messages, "\n"))
+		g.messages = nil
+	}
+}
+
+// close closes all ports permanently.
+func (g *gateway) close() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.stopped = true
+	g.closeBut(nil, nil)
 }
 
 // never is how long to wait where nothing will change by itself.
@@ -81,6 +103,11 @@ const never = 24 * time.Hour
 // refresh makes the entrances those of the present world and returns when to look
 // again.
 func (g *gateway) refresh() time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.stopped {
+		return never
+	}
 	sim := g.world.current.Load().sim
 	snapshot := sim.Snapshot()
 	endpoints := map[string]simulator.PrivateEndpointSnapshot{}
@@ -100,15 +127,13 @@ func (g *gateway) refresh() time.Duration {
 		if err != nil {
 			if !g.refused[connection.ID] {
 				g.refused[connection.ID] = true
-				g.news.say("# cannot open a local port for %s: %v", connection.Host, err)
+				g.messages = append(g.messages, fmt.Sprintf("# cannot open a local port for %s: %v", connection.Host, err))
 			}
 			continue
 		}
 		delete(g.refused, connection.ID)
-		g.mu.Lock()
 		g.entrances[connection.ID] = e
-		g.mu.Unlock()
-		g.news.say("# %s leads to %s", e.Address, net.JoinHostPort(e.Host, strconv.Itoa(e.Port)))
+		g.messages = append(g.messages, fmt.Sprintf("# %s leads to %s", e.Address, net.JoinHostPort(e.Host, strconv.Itoa(e.Port))))
 	}
 	next, ok := sim.NextChange()
 	if !ok {
@@ -122,10 +147,8 @@ func (g *gateway) refresh() time.Duration {
 	return time.Duration(min(max(wait, float64(time.Millisecond)), float64(never)))
 }
 
-// closeBut closes the entrances that do not belong to one of these connections.
+// closeBut closes the entrances that do not belong to one of these connections. The caller holds the lock.
 func (g *gateway) closeBut(sim *simulator.Simulator, active []simulator.ConnectionSnapshot) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
 	for id, e := range g.entrances {
 		if e.sim != sim || !slices.ContainsFunc(active, func(c simulator.ConnectionSnapshot) bool { return c.ID == id }) {
 			e.close()
@@ -145,6 +168,7 @@ func (g *gateway) list() []*entrance {
 	if g == nil {
 		return list
 	}
+	g.refresh() // the previous request may have changed the endpoints
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, connection := range g.world.current.Load().sim.Snapshot().Connections {

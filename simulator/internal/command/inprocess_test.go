@@ -24,12 +24,12 @@ func newInProcess(t *testing.T, args ...string) *inProcess {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := newWorld(c)
+	w, err := newWorld(t.Context(), c, new(strings.Builder))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(w.close)
-	return &inProcess{world: w, t: t, routes: w.handler(nil, nil)}
+	return &inProcess{world: w, t: t, routes: w.handler(nil, nil, newStopper())}
 }
 
 func (p *inProcess) sim() *simulator.Simulator { return p.current.Load().sim }

@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -15,15 +14,17 @@ import (
 
 // server is the simulator on a socket.
 type server struct {
-	config  config
-	world   *world
-	http    *http.Server
-	url     string
-	gateway *gateway // nil without a backend
-	saver   *saver   // nil without -state
-	files   files
-	failed  chan error
-	hurry   context.Context // ends when requests under way have to
+	config   config
+	world    *world
+	http     *http.Server
+	url      string
+	gateway  *gateway // nil without a backend
+	saver    *saver   // nil without -state
+	files    files
+	log      io.Writer
+	listener net.Listener
+	requests requestGate
+	stopper  *stopper
 }
 
 // Limits against callers that are slow or send without end.
@@ -37,9 +38,10 @@ const (
 	stopTimeout    = 5 * time.Second
 )
 
-// start listens and serves.
-func start(c config, log io.Writer) (*server, error) {
-	w, err := newWorld(c)
+// listen returns a server whose ports are open and whose files are written. It responds to no
+// request before serve, so a successful health check means the same as readyLine.
+func listen(ctx context.Context, c config, log io.Writer) (*server, error) {
+	w, err := newWorld(ctx, c, log)
 	if err != nil {
 		return nil, err
 	}
@@ -49,12 +51,12 @@ func start(c config, log io.Writer) (*server, error) {
 		return nil, fmt.Errorf("listen: %w", err)
 	}
 	host, _, _ := net.SplitHostPort(c.listen)
-	s := &server{config: c, world: w, failed: make(chan error, 1), hurry: context.Background()}
+	s := &server{config: c, world: w, log: log, listener: listener, stopper: newStopper()}
 	s.url = s.address(listener, host)
 	if c.backend != nil {
 		s.gateway = newGateway(w)
 	}
-	handler := s.world.handler(s.gateway, s.environment)
+	handler := s.world.handler(s.gateway, s.environment, s.stopper)
 	if w.state != nil {
 		s.saver = &saver{world: w, log: log}
 		handler = s.saver.watch(handler)
@@ -62,21 +64,36 @@ func start(c config, log io.Writer) (*server, error) {
 	if c.log {
 		handler = logRequests(slog.New(slog.NewTextHandler(log, nil)), handler)
 	}
-	s.http = newHTTPServer(c.writeTimeout, handler, log)
+	s.http = newHTTPServer(c.writeTimeout, s.requests.admit(handler), log)
 	s.http.RegisterOnShutdown(func() { close(w.stopping) }) // pages' event streams have no end of their own
-	if err := s.secure(host); err != nil {
+	if err := s.prepare(host); err != nil {
 		listener.Close()
 		s.cleanup()
 		return nil, err
 	}
-	go func() {
-		if c.plain {
-			s.failed <- s.http.Serve(listener)
-		} else {
-			s.failed <- s.http.ServeTLS(listener, "", "")
-		}
-	}()
 	return s, nil
+}
+
+// prepare does everything that a client may rely on when the server is ready.
+func (s *server) prepare(host string) error {
+	if err := s.secure(host); err != nil {
+		return err
+	}
+	if s.config.env != "" {
+		if err := writeWithMode(s.config.env, s.environment(), s.config.envMode); err != nil {
+			return fmt.Errorf("cannot write the -env file: %w", err)
+		}
+	}
+	// The file contains the seed, so the credentials and the CA survive even an immediate kill.
+	if s.saver != nil && !s.world.loaded {
+		if err := s.saver.save(); err != nil {
+			return err
+		}
+	}
+	if s.gateway != nil {
+		s.gateway.refresh()
+	}
+	return nil
 }
 
 // newHTTPServer returns a server that gives up clients that are slow or send without
@@ -128,34 +145,44 @@ func (s *server) secure(host string) (err error) {
 	return s.files.writeDatabase(s.world)
 }
 
-// wait serves until the context ends or serving fails.
-func (s *server) wait(ctx context.Context) (err error) {
+// serve reports to out that the server is ready. It returns when ctx ends, a client asks the server
+// to stop or serving fails. The caller must then call shutDown.
+func (s *server) serve(ctx context.Context, out io.Writer) error {
+	failed := make(chan error, 1)
+	go func() {
+		if s.config.plain {
+			failed <- s.http.Serve(s.listener)
+		} else {
+			failed <- s.http.ServeTLS(s.listener, "", "")
+		}
+	}()
+	_, err := io.WriteString(out, s.environment()+readyLine)
+	if s.config.logFile != "" {
+		out = s.log // the parent process closes standard output after readyLine
+	} else if !s.config.quiet {
+		fmt.Fprintln(s.log, "Web UI: "+s.url+"/_sim/")
+	}
+	if s.gateway != nil {
+		stop := s.gateway.start(out)
+		defer stop()
+	}
+	if err != nil {
+		return err
+	}
 	if s.saver != nil {
 		saving, stop := context.WithCancel(context.Background())
 		var running sync.WaitGroup
 		running.Go(func() { s.saver.run(saving) })
-		defer func() {
-			stop()
-			running.Wait()
-			err = errors.Join(err, s.saver.save())
-		}()
+		defer running.Wait()
+		defer stop()
 	}
 	select {
-	case err = <-s.failed:
+	case err = <-failed:
 	case <-ctx.Done():
-		s.stop()
+	case <-s.stopper.requested:
 	}
+	_ = s.listener.Close() // first, because the next server may be starting already
 	return err
-}
-
-// stop lets requests under way end, but not for long.
-func (s *server) stop() {
-	ctx, cancel := context.WithTimeout(s.hurry, s.config.stopTimeout)
-	defer cancel()
-	if err := s.http.Shutdown(ctx); err != nil {
-		s.http.Close()
-	}
-	<-s.failed
 }
 
 func (s *server) cleanup() {

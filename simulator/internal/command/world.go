@@ -2,6 +2,8 @@ package command
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -19,6 +21,7 @@ import (
 // another in its place. Programs that signed in to the first can go on with all.
 type world struct {
 	config    config
+	log       io.Writer
 	authority *simulator.Authority // of every simulator
 	state     *statefile.File      // nil for none
 	loaded    bool                 // the state file existed at startup
@@ -44,15 +47,15 @@ type seeded struct {
 var ownNetwork = simulator.VirtualNetwork{ResourceGroup: "privatelinksim", Name: "privatelinksim"}
 
 // newWorld starts from the state file if there is one, and otherwise from the scenario.
-func newWorld(c config) (_ *world, err error) {
-	w := &world{config: c, authority: new(simulator.Authority), stopping: make(chan struct{})}
+func newWorld(ctx context.Context, c config, log io.Writer) (_ *world, err error) {
+	w := &world{config: c, log: log, authority: new(simulator.Authority), stopping: make(chan struct{})}
 	defer func() {
 		if err != nil {
 			w.close()
 		}
 	}()
 	if c.scenario != "" {
-		if w.scenario, err = scenario.Read(c.scenario); err != nil {
+		if w.scenario, err = readScenario(c); err != nil {
 			return nil, fmt.Errorf("-scenario: %w", err)
 		}
 	}
@@ -62,7 +65,7 @@ func newWorld(c config) (_ *world, err error) {
 		return nil, fmt.Errorf("-scenario: %w", err)
 	}
 	if c.state != "" {
-		if err := w.openState(); err != nil {
+		if err := w.openState(ctx); err != nil {
 			return nil, fmt.Errorf("-state %s: %w", c.state, err)
 		}
 	}
@@ -79,8 +82,13 @@ func newWorld(c config) (_ *world, err error) {
 }
 
 // openState locks the state file and loads it if it exists.
-func (w *world) openState() (err error) {
-	if w.state, err = statefile.Open(w.config.state); err != nil {
+func (w *world) openState(ctx context.Context) (err error) {
+	// A server that was just killed waits for its requests and then saves.
+	w.state, err = statefile.OpenWait(ctx, w.config.state, 2*w.config.stopTimeout)
+	if errors.Is(err, statefile.ErrInUse) {
+		return fmt.Errorf("%w; stop that server with -stop, or use another file", err)
+	}
+	if err != nil {
 		return err
 	}
 	saved, err := w.state.Read()
