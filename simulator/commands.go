@@ -207,7 +207,7 @@ func (d door) applyJSON(name string, arguments json.RawMessage) (any, error) {
 	}
 	c := backdoor.FindCommand(world.Commands(), name)
 	if c == nil {
-		return nil, backdoor.UnknownCommand(name)
+		return nil, backdoor.UnknownCommand(name, convertAll(d.Commands(), func(c CommandInfo) string { return c.Name }))
 	}
 	args, err := c.Decode(arguments)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/match"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
 
@@ -22,11 +23,13 @@ import (
 // call is one HTTP request. A request that the client sends again is another call,
 // and so is the first round of HTTP Digest, which gets a 401.
 type Fault struct {
-	// Method limits the fault to calls with this method; "" matches any.
+	// Method limits the fault to calls with this method, or with one of several such as
+	// "PUT,DELETE"; "" matches any.
 	Method string
 	// Path is a pattern as of [path.Match] for the call's path, in which * stands
 	// for one segment and ** for any number of them, such as /v1beta1/** for all that
-	// begins so. A pattern that does not begin with / matches the end of the path. Case
+	// begins so. A pattern that does not begin with the start of a path, such as /subscriptions,
+	// matches the end of the path. Of a whole URL only the path is used. Case
 	// does not count. "" matches any path, of all clouds: see Cloud.
 	Path string
 	// Skip is how many matching calls pass before the first one fails. Less than
@@ -129,6 +132,8 @@ var ErrConnectionReset = errors.New("simulator: connection reset by an injected 
 // fault is a Fault with its ID and the number of calls that matched it.
 type fault struct {
 	Fault
+	methods match.Methods
+	pattern match.Path
 	id      string
 	met     int
 	until   time.Time // zero if the fault has no For

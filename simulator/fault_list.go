@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/match"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
 
@@ -79,7 +80,7 @@ func (d door) injectFaultAt(now time.Time, f Fault) (id string, err error) {
 	s.injected++
 	s.touched++
 	id = "fault-" + strconv.Itoa(s.injected)
-	added := &fault{Fault: f, id: id, entry: d.cause("InjectFault").Entry}
+	added := &fault{Fault: f, methods: match.ParseMethods(f.Method), pattern: match.ParsePath(f.Path), id: id, entry: d.cause("InjectFault").Entry}
 	if f.For > 0 {
 		added.until = later(now, f.For)
 	}
@@ -191,7 +192,8 @@ func (s *Simulator) UnfiredFaults() []string {
 	var all []string
 	for _, f := range s.faults {
 		if !f.MayMiss && f.fired() == 0 {
-			all = append(all, fmt.Sprintf("fault %s: %d calls matched", f.Fault, f.met))
+			summary := fmt.Sprintf("fault %s: %d calls matched", f.Fault, f.met)
+			all = append(all, strings.Join(append([]string{summary}, f.mistakes()...), "; "))
 		}
 	}
 	for _, f := range s.state.PendingFailures() {
@@ -251,7 +253,7 @@ func (f Fault) String() string {
 func (s *Simulator) faultFor(now time.Time, q *kernel.Request) *fault {
 	for _, f := range s.faults {
 		if f.over(now) || f.Cloud != "" && f.Cloud != string(world.CloudOf(q.Path)) ||
-			f.Method != "" && f.Method != q.Method || !matchPath(f.Path, q.Path) || f.Kind == FaultKindExpireCredentials && q.Authorization == "" ||
+			!f.methods.Match(q.Method) || !f.pattern.Match(q.Path) || f.Kind == FaultKindExpireCredentials && q.Authorization == "" ||
 			f.Later && (q.Method == http.MethodGet || q.Method == http.MethodHead) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -91,6 +92,15 @@ type HandlerOptions struct {
 	// Done ends the pages' event streams when it is closed, so that a server can shut
 	// down. nil means that they end with their connections.
 	Done <-chan struct{}
+
+	// Strict makes the control API reject a request that contains a mistake, such as an unknown
+	// parameter or a pattern that can never match, with status 400. By default the request is
+	// served and its response has a warning. Routes are not checked.
+	Strict bool
+
+	// Warn receives the warnings of the control API, for a log. It must be safe for concurrent
+	// use. The default is to put them only in the responses.
+	Warn func(message string)
 }
 
 // Handler returns a handler that serves both clouds like [Simulator.ServeHTTP] and,
@@ -110,7 +120,7 @@ func (s *Simulator) Handler(options *HandlerOptions) http.Handler {
 		return clouds
 	}
 	page := control.New(func() control.World { return controlled{current()} }, control.Options{
-		Host: o.Host, Token: string(o.Token), Routes: o.Routes, Done: o.Done,
+		Host: o.Host, Token: string(o.Token), Routes: o.Routes, Done: o.Done, Policy: control.Policy{Strict: o.Strict, Warn: o.Warn},
 	})
 	// A ServeMux would redirect paths that the clouds judge themselves.
 	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
@@ -223,7 +233,7 @@ func (s *Simulator) signedIn(path string) string {
 func (c controlled) Send(ctx context.Context, request control.Request) (sent control.Sent, err error) {
 	r, err := http.NewRequestWithContext(ctx, request.Method, pageURL+request.Path, bytes.NewReader(request.Body))
 	if err != nil {
-		return sent, err
+		return sent, fmt.Errorf("%.300q is not a valid path", request.Path)
 	}
 	r.Header = http.Header{"Accept": {"application/json"}, "User-Agent": {request.Agent}}
 	if len(request.Body) > 0 {

@@ -120,24 +120,15 @@ type Journal []Entry
 
 // Requests returns the entries that are requests.
 func (j Journal) Requests() Journal {
-	var out Journal
-	for _, e := range j {
-		if e.Method != "" {
-			out = append(out, e)
-		}
-	}
-	if len(out) > 0 {
-		out[0].Forgotten = j[0].Forgotten
-	}
-	return out
+	return j.where(func(e Entry) bool { return e.Method != "" })
 }
 
 // forgotten returns a sentence about the entries that were dropped, or "" for none.
 func (j Journal) forgotten() string {
-	if len(j) == 0 || j[0].Forgotten == 0 {
+	if j.dropped() == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d earlier entries were dropped: raise Options.JournalLimit and Options.JournalBytes to keep more", j[0].Forgotten)
+	return fmt.Sprintf("%d earlier entries were dropped: raise Options.JournalLimit and Options.JournalBytes to keep more", j.dropped())
 }
 
 // WriteText writes the journal as text for people, with times counted from the first

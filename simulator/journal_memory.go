@@ -56,6 +56,7 @@ func (e *heldEntry) total() int {
 
 func (j *journal) add(e heldEntry) {
 	if j.limit == 0 {
+		j.forgotten++
 		return
 	}
 	last := len(j.blocks) - 1
@@ -163,8 +164,8 @@ func (j *journal) list(from int, show func(*heldEntry) Entry) Journal {
 		entries = append(entries, show(j.at(i)))
 		entries[i-from].Number = j.forgotten + i + 1
 	}
-	if from == 0 && len(entries) > 0 {
-		entries[0].Forgotten = j.forgotten
+	if from == 0 {
+		return entries.withDropped(j.forgotten)
 	}
 	return entries
 }

@@ -7,22 +7,14 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/match"
 )
 
 // Writes returns the requests that asked Azure or TiDB Cloud to change something, whether or not they
 // succeeded. Each retry is a separate entry. It omits reads, validations, sign-ins, and requests to which
 // TiDB Cloud responded with an HTTP Digest challenge.
 func (j Journal) Writes() Journal {
-	var writes Journal
-	for _, e := range j {
-		if e.isWrite() {
-			writes = append(writes, e)
-		}
-	}
-	if len(writes) > 0 {
-		writes[0].Forgotten = j[0].Forgotten
-	}
-	return writes
+	return j.where(Entry.isWrite)
 }
 
 // AssertWrites fails the test unless [Journal.Writes] returns exactly the wanted requests, in this order.
@@ -31,7 +23,7 @@ func (j Journal) Writes() Journal {
 //	sim.Journal().AssertWrites(t, "PUT privateEndpoints/orders", "POST privateEndpointConnections")
 //
 // Without patterns, it asserts that no change was sent. To ignore earlier requests, slice the journal.
-// The test also fails if the journal has dropped entries, because they may have been writes.
+// The test also fails if the journal is disabled or has dropped entries, because writes may be missing.
 func (j Journal) AssertWrites(t TB, want ...string) {
 	t.Helper()
 	if dropped := j.forgotten(); dropped != "" {
@@ -52,7 +44,7 @@ func (j Journal) AssertWrites(t TB, want ...string) {
 // matchesRequest reports whether the entry matches "METHOD PATTERN".
 func (e Entry) matchesRequest(request string) bool {
 	method, pattern, _ := strings.Cut(strings.TrimSpace(request), " ")
-	return strings.EqualFold(method, e.Method) && matchPath(strings.TrimSpace(pattern), e.Path)
+	return method != "" && match.ParseMethods(method).Match(e.Method) && match.ParsePath(pattern).Match(e.Path)
 }
 
 // readOnlyActions are the prefixes of Azure actions that use POST but change nothing, such as listKeys.

@@ -2,6 +2,7 @@ package simulator
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"path"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/match"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
 )
 
@@ -40,10 +42,8 @@ func keyword[T ~string](text T) T { return T(strings.ToLower(strings.TrimSpace(s
 
 // checkSelection checks the fields with which faults and journal filters select requests.
 func checkSelection(cloud, method, pattern string, operation Operation) error {
-	for segment := range strings.SplitSeq(pattern, "/") {
-		if _, err := path.Match(segment, ""); err != nil {
-			return fmt.Errorf("path %q is not a valid pattern: %w", pattern, err)
-		}
+	if err := match.CheckSyntax(pattern); err != nil {
+		return err
 	}
 	switch {
 	case cloud != "" && !slices.Contains(faultClouds, cloud):
@@ -51,50 +51,25 @@ func checkSelection(cloud, method, pattern string, operation Operation) error {
 	case operation == "":
 	case operation != OperationValidation && operation != OperationRegistration:
 		return fmt.Errorf("operation %q is not one of %s, %s", operation, OperationValidation, OperationRegistration)
-	case cmp.Or(method, http.MethodPost) != http.MethodPost || cmp.Or(kernel.Cloud(cloud), kernel.TiDBCloud) != kernel.TiDBCloud:
+	case !match.ParseMethods(method).Match(http.MethodPost) || cmp.Or(kernel.Cloud(cloud), kernel.TiDBCloud) != kernel.TiDBCloud:
 		return fmt.Errorf("a %s is a POST request to tidbcloud; omit the method and the cloud", operation)
 	}
 	return nil
 }
 
-// matchPath reports whether a path matches a pattern in the syntax of Fault.Path.
-func matchPath(pattern, called string) bool {
-	if pattern == "" {
-		return true
-	}
-	pattern = strings.ToLower(pattern)
-	if !strings.HasPrefix(pattern, "/") {
-		pattern = "**/" + pattern
-	}
-	return matchSegments(strings.Split(pattern, "/"), strings.Split(strings.ToLower(called), "/"))
+// mistakes describes why a fault can never fire.
+func (f Fault) mistakes() []string {
+	return match.Selection{Cloud: f.Cloud, Method: f.Method, Path: f.Path, Operation: string(f.Operation), Later: f.Later}.Mistakes()
 }
 
-// matchSegments reports whether a pattern matches a path. A segment ** takes as few segments as
-// it can, and one more each time that the rest does not match.
-func matchSegments(pattern, called []string) bool {
-	p, c, several, taken := 0, 0, -1, 0
-	for c < len(called) {
-		if p < len(pattern) && pattern[p] == "**" {
-			several, taken = p, c
-			p++
-			continue
-		}
-		ok := false
-		if p < len(pattern) {
-			ok, _ = path.Match(pattern[p], called[c]) // checked by checkSelection
-		}
-		switch {
-		case ok:
-			p, c = p+1, c+1
-		case several >= 0:
-			taken++
-			p, c = several+1, taken
-		default:
-			return false
-		}
+func (controlled) Mistakes(command string, arguments json.RawMessage) []string {
+	var text faultText
+	if command != "InjectFault" || json.Unmarshal(arguments, &text) != nil {
+		return nil
 	}
-	for p < len(pattern) && pattern[p] == "**" {
-		p++
+	f := text.fault().complete()
+	if checkFault(f) != nil {
+		return nil // Apply reports the error
 	}
-	return p == len(pattern)
+	return f.mistakes()
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"
@@ -143,12 +144,14 @@ func (out saved) write(w io.Writer) error {
 // another outcome, or the result does not match the checksums in the file.
 func Load(r io.Reader, options *Options) (*Simulator, error) {
 	var in saved
-	decoder := json.NewDecoder(r)
+	source := &errorReader{Reader: r}
+	decoder := json.NewDecoder(source)
 	if err := decoder.Decode(&in); err != nil {
-		return nil, fmt.Errorf("simulator: load: not a saved state: %w", err)
+		return nil, fmt.Errorf("simulator: load: not a saved state: %w", cmp.Or(source.err, backdoor.StableError(err)))
 	}
+	end := decoder.InputOffset()
 	if _, err := decoder.Token(); err != io.EOF {
-		return nil, fmt.Errorf("simulator: load: not a saved state: unexpected data follows at byte %d", decoder.InputOffset())
+		return nil, fmt.Errorf("simulator: load: not a saved state: unexpected data follows at byte %d", end)
 	}
 	if err := upgrade(&in); err != nil {
 		return nil, fmt.Errorf("simulator: load: %w", err)
@@ -160,6 +163,20 @@ func Load(r io.Reader, options *Options) (*Simulator, error) {
 		return nil, errors.New("simulator: load: the field Started or Steps is missing: pass the complete output of Simulator.Save or GET /_sim/state")
 	}
 	return rebuild(in, options)
+}
+
+// errorReader keeps the error of a reader, to tell it from an error in the text.
+type errorReader struct {
+	io.Reader
+	err error
+}
+
+func (r *errorReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if err != io.EOF {
+		r.err = err
+	}
+	return n, err
 }
 
 // rebuild replays a state in the current format.
@@ -175,7 +192,7 @@ func rebuild(in saved, options *Options) (*Simulator, error) {
 	}
 	o.ReadLag = ReadLag{}
 	if len(in.ReadLag) > 0 {
-		if err := json.Unmarshal(in.ReadLag, &o.ReadLag); err != nil {
+		if err := o.ReadLag.UnmarshalJSON(in.ReadLag); err != nil {
 			return nil, fmt.Errorf("simulator: load: ReadLag: %w", err)
 		}
 	}
@@ -298,7 +315,7 @@ func changing[T any](change func(T) any) func(json.RawMessage) (json.RawMessage,
 	return func(text json.RawMessage) (json.RawMessage, error) {
 		var old T
 		if err := json.Unmarshal(text, &old); err != nil {
-			return nil, err
+			return nil, backdoor.StableError(err)
 		}
 		return json.Marshal(change(old))
 	}

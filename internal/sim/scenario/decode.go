@@ -8,6 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/nearest"
 	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
 )
 
@@ -150,7 +151,7 @@ func (d *decoder) field(f yamlfile.Field, entry reflect.Value, at position) erro
 	if f.Key == "Format" && entry.Type() == reflect.TypeFor[file]() {
 		return yamlfile.Errorf(f.Line, "this is a saved simulator state, not a scenario; load it as a state file")
 	}
-	return yamlfile.Errorf(f.Line, "unknown field %q; the valid fields are %s", f.Key, strings.Join(known, ", "))
+	return yamlfile.Errorf(f.Line, "unknown field %q; the valid fields are %s%s", f.Key, strings.Join(known, ", "), nearest.Hint(f.Key, known))
 }
 
 var separators = strings.NewReplacer("_", "", "-", "", " ", "")

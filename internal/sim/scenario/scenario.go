@@ -187,11 +187,19 @@ func Parse(name string, data []byte) (*Scenario, error) {
 	return s, nil
 }
 
-// IsField reports whether a key is a top-level field of a scenario.
+// Fields returns the top-level fields of a scenario.
+func Fields() (keys []string) {
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[file]()) {
+		if f.IsExported() {
+			keys = append(keys, f.Tag.Get("key"))
+		}
+	}
+	return keys
+}
+
+// IsField reports whether a key is one of [Fields], in any spelling that a file may use.
 func IsField(key string) bool {
-	return slices.ContainsFunc(reflect.VisibleFields(reflect.TypeFor[file]()), func(f reflect.StructField) bool {
-		return f.IsExported() && sameWord(f.Tag.Get("key"), key)
-	})
+	return slices.ContainsFunc(Fields(), func(field string) bool { return sameWord(field, key) })
 }
 
 // CompleteNetwork fills in the empty names of v from the first network of the scenario that matches

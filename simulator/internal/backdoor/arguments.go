@@ -3,8 +3,7 @@ package backdoor
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"io"
+	"fmt"
 	"reflect"
 	"strings"
 	"time"
@@ -56,7 +55,7 @@ func decodeArguments(text json.RawMessage, args any, arguments []Argument) error
 		return Invalid("the arguments must be a JSON object", "")
 	}
 	if err := DecodeStrictly(text, args); err != nil {
-		return Invalid(explainJSON(err), "")
+		return Invalid(err.Error(), "")
 	}
 	var members map[string]json.RawMessage
 	_ = json.Unmarshal(text, &members) // cannot fail: the text was decoded above
@@ -78,32 +77,6 @@ func has(members map[string]json.RawMessage, name string) bool {
 	return false
 }
 
-// DecodeStrictly decodes one JSON value. It returns an error if the value has a member
-// that the target does not have, or if anything follows the value.
-func DecodeStrictly(text []byte, target any) error {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(target); err != nil {
-		return err
-	}
-	if _, err := decoder.Token(); err != io.EOF {
-		return errors.New("unexpected data after the JSON object")
-	}
-	return nil
-}
-
-// explainJSON returns the text of an error of encoding/json without names of Go types.
-func explainJSON(err error) string {
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return "unexpected end of JSON input"
-	}
-	var wrong *json.UnmarshalTypeError
-	if errors.As(err, &wrong) {
-		return wrong.Field + ": found " + wrong.Value + ", want " + typeName(wrong.Type)
-	}
-	return strings.TrimPrefix(strings.TrimPrefix(err.Error(), "json: "), "time: ")
-}
-
 // DurationText is a time.Duration that is a string in JSON, such as "1m30s".
 type DurationText time.Duration
 
@@ -117,12 +90,15 @@ func (d DurationText) MarshalJSON() ([]byte, error) {
 func (d *DurationText) UnmarshalJSON(text []byte) error {
 	var s string
 	if json.Unmarshal(text, &s) != nil {
-		return errors.New(`a duration must be a string such as "1m30s"`)
+		return &jsonError{message: `a duration must be a string such as "1m30s"`}
 	}
 	if s == "" {
 		s = "0"
 	}
 	parsed, err := time.ParseDuration(s)
+	if err != nil {
+		return &jsonError{fmt.Sprintf(`invalid duration %.60q, want one such as "1m30s"`, s), err}
+	}
 	*d = DurationText(parsed)
-	return err
+	return nil
 }

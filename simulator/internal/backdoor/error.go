@@ -1,6 +1,10 @@
 package backdoor
 
-import "strconv"
+import (
+	"strconv"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/nearest"
+)
 
 // CommandError is simulator.CommandError, which describes its fields.
 type CommandError struct {
@@ -26,8 +30,8 @@ func (e *CommandError) Error() string {
 }
 
 // UnknownCommand returns the error for a name that is in no table.
-func UnknownCommand(name string) error {
-	return &CommandError{name, statusMissing, "unknown command", "list the commands with Simulator.Commands or GET /_sim/commands"}
+func UnknownCommand(name string, valid []string) error {
+	return &CommandError{name, statusMissing, "unknown command" + nearest.Hint(name, valid), "list the commands with Simulator.Commands or GET /_sim/commands"}
 }
 
 // Invalid returns the error for wrong arguments. If remedy is "", the error lists the

@@ -18,11 +18,11 @@ func (w *world) handler(g *gateway, environment func() string, stop *stopper) ht
 		host = w.config.names[0]
 	}
 	routes := map[string]http.Handler{
-		"PUT /_sim/state":     http.HandlerFunc(w.putState),
-		"POST /_sim/reset":    http.HandlerFunc(w.postReset),
-		"POST " + stopPath:    http.HandlerFunc(stop.postStop),
-		"GET /_sim/endpoints": http.HandlerFunc(g.serveList),
-		"GET /_sim/environment": http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
+		"PUT /_sim/state":     w.policy.WithBody(w.putState),
+		"POST /_sim/reset":    w.policy.WithBody(w.postReset),
+		"POST " + stopPath:    w.policy.WithoutBody(stop.postStop),
+		"GET /_sim/endpoints": w.policy.WithoutBody(g.serveList),
+		"GET /_sim/environment": w.policy.WithoutBody(func(rw http.ResponseWriter, _ *http.Request) {
 			rw.Header().Set("Content-Type", "text/plain; charset=utf-8")
 			_, _ = io.WriteString(rw, environment()) // a caller that has gone away is its own business
 		}),
@@ -31,7 +31,7 @@ func (w *world) handler(g *gateway, environment func() string, stop *stopper) ht
 		w.addLibraryRoutes(routes, w.config.library)
 	}
 	return g.look(w.current.Load().sim.Handler(&simulator.HandlerOptions{
-		Page: true, Host: host, Token: w.config.token, Routes: routes, Done: w.stopping,
+		Page: true, Host: host, Token: w.config.token, Routes: routes, Done: w.stopping, Strict: w.policy.Strict, Warn: w.policy.Warn,
 		Current: func() *simulator.Simulator { return w.current.Load().sim },
 	}))
 }
@@ -53,7 +53,7 @@ func (w *world) putState(rw http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer w.loading.Unlock()
-	if err := w.load(http.MaxBytesReader(rw, r.Body, w.maxState())); err != nil {
+	if err := w.load(control.Body(rw, r, w.maxState())); err != nil {
 		control.Refuse(rw, http.StatusBadRequest, "invalid state file (expected the output of GET /_sim/state): "+err.Error())
 		return
 	}

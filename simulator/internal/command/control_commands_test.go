@@ -292,7 +292,7 @@ func TestCommandErrors(t *testing.T) {
 			{"POST", "commands/HoldService", `{"clusterId":"1"}`, 404, `simulator: HoldService: cluster "1" does not exist: add it with AddCluster`},
 			{"POST", "commands/HoldService", `{"clusterId":"` + active + `"}`, 409, "is ACTIVE: only a CREATING service can be held"},
 			{"POST", "commands/HoldService", `{"clusterId":1}`, 400, "clusterId: found number, want string: its arguments are clusterId (string)"},
-			{"POST", "commands/HoldService", `{"cluster":"1"}`, 400, `unknown field "cluster": its arguments are clusterId (string)`},
+			{"POST", "commands/HoldService", `{"cluster":"1"}`, 400, `unknown field "cluster" (did you mean "clusterId"?): its arguments are clusterId (string)`},
 			{"POST", "commands/HoldService", `{"clusterId":"1"`, 400, "unexpected end of JSON input"},
 			{"POST", "commands/HoldService", `{"clusterId":"1"} {}`, 400, "unexpected data"},
 			{"POST", "commands/LimitPrivateEndpoints", "{}", 400, "most is missing"},

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/nearest"
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/scenario"
 	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/control"
@@ -24,19 +25,22 @@ const maxResetBody = 4 << 20
 type resetRequest struct {
 	scenario *scenario.Scenario
 	speed    timing
-	ignored  []string // unknown fields, which earlier releases accepted
+	mistakes []string
 }
 
 func (w *world) postReset(rw http.ResponseWriter, r *http.Request) {
 	request := resetRequest{scenario: w.scenario, speed: w.config.speed}
 	var next *seeded
-	err := request.read(http.MaxBytesReader(rw, r.Body, maxResetBody))
+	err := request.read(control.Body(rw, r, maxResetBody))
 	if err == nil {
 		// The seed of the first simulator produces the same IDs and credentials again.
 		next, err = fresh(request.scenario, w.options(request.speed, w.home.Seed(), w.home.Account()))
 	}
 	if err != nil {
 		control.Refuse(rw, http.StatusBadRequest, "cannot reset the simulator: "+err.Error())
+		return
+	}
+	if !w.policy.Allow(rw, r, append(request.mistakes, faultMistakes(next.sim)...)) {
 		return
 	}
 	if request.speed.paused {
@@ -52,9 +56,6 @@ func (w *world) postReset(rw http.ResponseWriter, r *http.Request) {
 		"TIDBCLOUD_NODE_GROUP_ID": next.cluster.NodeGroupID,
 		"TIDBCLOUD_SERVICE_ID":    next.cluster.ServiceID,
 	}}
-	if len(request.ignored) > 0 {
-		response["warning"] = fmt.Sprintf("the fields %q were ignored; the valid fields are scenario and speed", request.ignored)
-	}
 	control.Reply(rw, http.StatusOK, response)
 }
 
@@ -71,28 +72,49 @@ func (q *resetRequest) read(r io.Reader) error {
 		return errors.New(`the body must be empty or JSON, such as {"scenario":{"endpoints":[{"name":"web"}]},"speed":0}; pass a YAML scenario as a string`)
 	}
 	var fields map[string]json.RawMessage
-	_ = json.Unmarshal(body, &fields) // any other JSON value specifies nothing
+	if json.Unmarshal(body, &fields) != nil {
+		q.mistakes = []string{"the body is not a JSON object: check that it was not encoded twice"}
+		return nil
+	}
+	q.mistakes = control.RepeatedFields(body)
+	return q.setFields(fields)
+}
+
+func (q *resetRequest) setFields(fields map[string]json.RawMessage) (err error) {
+	initial := q.scenario
+	valid := append([]string{"scenario", "speed", "latency"}, scenario.Fields()...)
+	inline := map[string]json.RawMessage{} // the body itself can be the scenario
+	isScenario := false
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		text := string(fields[key])
 		_ = json.Unmarshal(fields[key], &text) // removes the quotes if the value is a string
-		switch name := strings.ToLower(key); {
+		name := strings.ToLower(key)
+		ofScenario := scenario.IsField(key)
+		if !ofScenario && !slices.Contains(valid, name) {
+			q.mistakes = append(q.mistakes, fmt.Sprintf("unknown field %.60q%s: the fields are scenario and speed", key, nearest.Hint(key, valid)))
+		}
+		switch {
 		case text == "null":
 		case name == "scenario":
 			q.scenario, err = scenario.Parse("scenario", []byte(text))
 		case name == "speed" || name == "latency": // the flag's name
 			err = q.setSpeed(text)
 		default:
-			continue
+			inline[key] = fields[key]
+			isScenario = isScenario || ofScenario
 		}
-		if delete(fields, key); err != nil {
+		if err != nil {
 			return err
 		}
 	}
-	if q.ignored = slices.Sorted(maps.Keys(fields)); slices.ContainsFunc(q.ignored, scenario.IsField) {
-		body, _ = json.Marshal(fields) // the body itself is the scenario
-		q.ignored = nil
-		q.scenario, err = scenario.Parse("scenario", body)
+	if !isScenario {
+		return nil
 	}
+	if q.scenario != initial {
+		q.mistakes = append(q.mistakes, `the scenario's fields next to "scenario" replace it: move them into "scenario"`)
+	}
+	body, _ := json.Marshal(inline) // the values are valid JSON
+	q.scenario, err = scenario.Parse("scenario", body)
 	return err
 }
 

@@ -108,7 +108,4 @@ func TestInvalidResetChangesNothing(t *testing.T) {
 			t.Errorf("%s: got %s, want %q and no reset", body, got, want)
 		}
 	}
-	if got := p.want(200, "POST", "/_sim/reset", `{"sped":1}`); !strings.Contains(got, `[\"sped\"] were ignored`) {
-		t.Errorf("an unknown field: got %s", got)
-	}
 }

@@ -15,13 +15,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/scenario"
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/control"
 )
 
 // world is the simulator that is served now; a reset or a state that is put sets
 // another in its place. Programs that signed in to the first can go on with all.
 type world struct {
 	config    config
-	log       io.Writer
+	policy    control.Policy
 	authority *simulator.Authority // of every simulator
 	state     *statefile.File      // nil for none
 	loaded    bool                 // the state file existed at startup
@@ -48,7 +49,8 @@ var ownNetwork = simulator.VirtualNetwork{ResourceGroup: "privatelinksim", Name:
 
 // newWorld starts from the state file if there is one, and otherwise from the scenario.
 func newWorld(ctx context.Context, c config, log io.Writer) (_ *world, err error) {
-	w := &world{config: c, log: log, authority: new(simulator.Authority), stopping: make(chan struct{})}
+	w := &world{config: c, authority: new(simulator.Authority), stopping: make(chan struct{})}
+	w.policy = control.Policy{Strict: c.strict, Warn: func(message string) { fmt.Fprintln(log, "Warning:", message) }}
 	defer func() {
 		if err != nil {
 			w.close()
@@ -63,6 +65,12 @@ func newWorld(ctx context.Context, c config, log io.Writer) (_ *world, err error
 	first, err := fresh(w.scenario, w.options(c.speed, c.seed, simulator.Account{}))
 	if err != nil {
 		return nil, fmt.Errorf("-scenario: %w", err)
+	}
+	for _, mistake := range faultMistakes(first.sim) {
+		if c.strict {
+			return nil, fmt.Errorf("-scenario: %s: %s", c.scenario, mistake)
+		}
+		w.policy.Warn("-scenario: " + c.scenario + ": " + mistake)
 	}
 	if c.state != "" {
 		if err := w.openState(ctx); err != nil {

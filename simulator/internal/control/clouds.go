@@ -10,7 +10,11 @@ import (
 
 // document shows what a cloud has at the path in the query, as the account sees it.
 func (a *api) document(rw http.ResponseWriter, r *http.Request) {
-	target := r.URL.Query().Get("path")
+	query := parameters(r.URL.Query())
+	if !a.options.Policy.Allow(rw, r, repeatedParameters(query, "path")) {
+		return
+	}
+	target := query.Get("path")
 	if message := refusedTarget(target); message != "" {
 		Refuse(rw, http.StatusBadRequest, message)
 		return
@@ -36,12 +40,10 @@ func refusedTarget(target string) string {
 // send sends a request to a cloud as the account.
 func (a *api) send(rw http.ResponseWriter, r *http.Request) {
 	var request Request
-	decoder := json.NewDecoder(http.MaxBytesReader(rw, r.Body, MaxBody))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&request); err != nil {
-		Refuse(rw, http.StatusBadRequest, `the body must describe a request, such as {"method":"GET","path":"/v1beta1/clusters"}: `+err.Error())
+	if !a.options.Policy.Decode(rw, r, &request, `the body must describe a request, such as {"method":"GET","path":"/v1beta1/clusters"}`) {
 		return
 	}
+	request.Method = strings.ToUpper(strings.TrimSpace(request.Method))
 	if !slices.Contains([]string{"GET", "HEAD", "PUT", "POST", "PATCH", "DELETE"}, request.Method) {
 		Refuse(rw, http.StatusBadRequest, "method must be GET, HEAD, PUT, POST, PATCH or DELETE")
 		return

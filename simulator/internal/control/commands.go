@@ -3,7 +3,6 @@ package control
 import (
 	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
@@ -19,38 +18,41 @@ var shortcuts = map[string]string{
 	"POST /_sim/faults":        "InjectFault",
 }
 
-// commands serves the back door of the simulator.
-func (a *api) commands(mux *http.ServeMux) {
-	mux.HandleFunc("GET /_sim/commands", func(rw http.ResponseWriter, _ *http.Request) {
-		Reply(rw, http.StatusOK, map[string]any{"commands": a.current().Commands()})
-	})
-	mux.HandleFunc("POST /_sim/commands/{name}", func(rw http.ResponseWriter, r *http.Request) {
-		a.command(rw, r, r.PathValue("name"))
-	})
-	for pattern, name := range shortcuts {
-		mux.HandleFunc(pattern, func(rw http.ResponseWriter, r *http.Request) { a.command(rw, r, name) })
-	}
-	mux.HandleFunc("DELETE /_sim/faults", func(rw http.ResponseWriter, r *http.Request) {
-		if Bodiless(rw, r) {
+// commands returns the routes that list and run commands.
+func (a *api) commands() map[string]http.Handler {
+	p := a.options.Policy
+	routes := map[string]http.Handler{
+		"GET /_sim/commands": p.WithoutBody(func(rw http.ResponseWriter, _ *http.Request) {
+			Reply(rw, http.StatusOK, map[string]any{"commands": a.current().Commands()})
+		}),
+		"POST /_sim/commands/{name}": p.WithBody(func(rw http.ResponseWriter, r *http.Request) {
+			a.command(rw, r, r.PathValue("name"))
+		}),
+		"DELETE /_sim/faults": p.WithoutBody(func(rw http.ResponseWriter, r *http.Request) {
 			a.apply(rw, r, "ClearFaults", nil)
-		}
-	})
-	mux.HandleFunc("DELETE /_sim/faults/{id}", func(rw http.ResponseWriter, r *http.Request) {
-		if Bodiless(rw, r) {
+		}),
+		"DELETE /_sim/faults/{id}": p.WithoutBody(func(rw http.ResponseWriter, r *http.Request) {
 			arguments, _ := json.Marshal(map[string]string{"id": r.PathValue("id")}) // cannot fail
 			a.apply(rw, r, "RemoveFault", arguments)
-		}
-	})
+		}),
+	}
+	for pattern, name := range shortcuts {
+		routes[pattern] = p.WithBody(func(rw http.ResponseWriter, r *http.Request) { a.command(rw, r, name) })
+	}
+	return routes
 }
 
 // command carries out the command with the arguments in the request's body.
 func (a *api) command(rw http.ResponseWriter, r *http.Request, name string) {
-	arguments, err := io.ReadAll(http.MaxBytesReader(rw, r.Body, MaxBody))
+	arguments, err := ReadBody(rw, r, MaxBody)
 	if err != nil {
 		Refuse(rw, http.StatusBadRequest, "the arguments could not be read: "+err.Error())
 		return
 	}
-	a.apply(rw, r, name, arguments)
+	mistakes := append(RepeatedFields(arguments), a.current().Mistakes(name, arguments)...)
+	if a.options.Policy.Allow(rw, r, mistakes) {
+		a.apply(rw, r, name, arguments)
+	}
 }
 
 // apply carries out the command and replies with its result.

@@ -7,9 +7,12 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/nearest"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/page"
 )
 
@@ -20,13 +23,18 @@ type World interface {
 	// command. The error for wrong arguments is a *backdoor.CommandError.
 	Commands() any
 	Apply(agent, name string, arguments json.RawMessage) (json.RawMessage, error)
+	// Mistakes describes valid arguments of a command that cannot have the intended effect.
+	Mistakes(name string, arguments json.RawMessage) []string
 	// Save writes the world. After an error that is not the writer's it has written
 	// nothing.
 	Save(w io.Writer) error
 
-	// Journal returns the entries that have numbers above after and match the filter. The error
-	// reports an invalid filter.
-	Journal(after int, filter Filter) (Entries, error)
+	// CheckFilter describes why a filter can never match. The error reports an invalid filter.
+	CheckFilter(filter Filter) (mistakes []string, err error)
+	// JournalEnd returns the number of the latest entry, and whether entries are kept.
+	JournalEnd() (last int, enabled bool)
+	// Journal returns the entries that have numbers above after and match the filter.
+	Journal(after int, filter Filter) Entries
 	// Entry returns one entry with its headers and bodies, or false if it is not kept.
 	Entry(number int) (any, bool)
 	// WriteJournal writes the journal as text, mermaid or har.
@@ -100,6 +108,8 @@ type Options struct {
 	Routes map[string]http.Handler
 	// Done ends the event streams, so that a server can stop. nil means never.
 	Done <-chan struct{}
+	// Policy handles mistakes in requests, except on Routes.
+	Policy Policy
 }
 
 // api is the control API.
@@ -117,28 +127,35 @@ type api struct {
 func New(current func() World, o Options) http.Handler {
 	a := &api{current: current, options: o, streams: make(chan struct{}, maxStreams), number: time.Now().UnixMilli()}
 	mux := http.NewServeMux()
-	a.commands(mux)
+	routes := a.commands()
 	mux.HandleFunc("GET "+health, func(rw http.ResponseWriter, _ *http.Request) {
 		Reply(rw, http.StatusOK, map[string]string{"status": "ok"})
 	})
-	mux.HandleFunc("GET /_sim/journal", a.journal)
-	mux.HandleFunc("GET /_sim/journal/{number}", a.entry)
-	mux.HandleFunc("GET /_sim/state", a.state)
-	mux.HandleFunc("GET /_sim/events", a.events)
-	mux.HandleFunc("GET /_sim/documents", a.document)
-	mux.HandleFunc("POST /_sim/requests", a.send)
-	mux.HandleFunc("GET /_sim/routes", a.routes)
+	p := o.Policy
+	routes["GET /_sim/journal"] = p.WithoutBody(a.journal, journalParameters...)
+	routes["GET /_sim/journal/{number}"] = p.WithoutBody(a.entry)
+	routes["GET /_sim/state"] = p.WithoutBody(a.state)
+	routes["GET /_sim/events"] = p.WithoutBody(a.events)
+	routes["GET /_sim/documents"] = p.WithoutBody(a.document, "path")
+	routes["POST /_sim/requests"] = p.WithBody(a.send)
+	routes["GET /_sim/routes"] = p.WithoutBody(a.routes)
 	mux.Handle("GET /_sim", http.RedirectHandler("/_sim/", http.StatusTemporaryRedirect))
 	mux.Handle("GET /_sim/{$}", page.Handler())
 	mux.Handle("GET /_sim/page/", page.Handler())
 	if o.Routes[VerdictsRoute] == nil {
-		mux.HandleFunc(VerdictsRoute, a.verdicts)
+		routes[VerdictsRoute] = p.WithoutBody(a.verdicts)
 	}
-	for pattern, handler := range o.Routes {
-		mux.Handle(pattern, handler)
+	var patterns []string
+	for _, table := range []map[string]http.Handler{routes, o.Routes} {
+		for pattern, handler := range table {
+			mux.Handle(pattern, handler)
+			patterns = append(patterns, pattern)
+		}
 	}
+	slices.Sort(patterns)
 	mux.HandleFunc("/", func(rw http.ResponseWriter, r *http.Request) {
-		Refuse(rw, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not a route of the control API: run privatelinksim -help to list the routes")
+		route := r.Method + " " + r.URL.Path
+		Refuse(rw, http.StatusNotFound, route+" is not a route of the control API: run privatelinksim -help to list the routes"+nearest.Hint(route, patterns))
 	})
 	return visitors{o.Host, o.Token}.only(mux)
 }
@@ -159,23 +176,11 @@ func (a *api) status() Status {
 	return status
 }
 
-// MaxBody bounds the body of a call in bytes. A fault with the body of an error
-// needs far less.
-const MaxBody = 64 << 10
-
-// Bodiless refuses a call that needs no body but has one that is not JSON, such as
-// that of a form.
-func Bodiless(rw http.ResponseWriter, r *http.Request) bool {
-	body, err := io.ReadAll(http.MaxBytesReader(rw, r.Body, MaxBody))
-	if err == nil && (len(body) == 0 || json.Valid(body)) {
-		return true
-	}
-	Refuse(rw, http.StatusBadRequest, "this request must not have a body")
-	return false
-}
-
-// Reply answers a call with a value as JSON.
+// Reply answers a call with a value as JSON. An object also gets the warnings of [Policy.Allow].
 func Reply(rw http.ResponseWriter, status int, body any) {
+	if warnings := rw.Header().Values(warningHeader); len(warnings) > 0 {
+		body = withWarning(body, strings.Join(warnings, "; "))
+	}
 	rw.Header().Set("Content-Type", "application/json")
 	rw.WriteHeader(status)
 	_ = json.NewEncoder(rw).Encode(body) // a caller that has gone away is its own business
@@ -192,5 +197,6 @@ func (a *api) routes(rw http.ResponseWriter, _ *http.Request) {
 	for pattern := range a.options.Routes {
 		routes = append(routes, pattern)
 	}
+	slices.Sort(routes)
 	Reply(rw, http.StatusOK, map[string]any{"routes": routes})
 }

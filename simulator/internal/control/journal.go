@@ -1,21 +1,11 @@
 package control
 
 import (
-	"errors"
+	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"slices"
 	"strconv"
-	"strings"
 )
-
-// Filter selects requests from the journal. Its fields match like the fields of a fault. The zero
-// value selects all entries, including state changes and commands.
-type Filter struct {
-	Cloud, Method, Path, Operation string
-	Status                         int
-}
 
 // Entries is the response of GET /_sim/journal.
 type Entries struct {
@@ -24,58 +14,38 @@ type Entries struct {
 	// First and Last are the numbers of the first and last entry that were searched.
 	First int `json:"first"`
 	Last  int `json:"last"`
-	// Dropped counts the entries that could not be searched because the journal was full.
+	// Dropped counts the entries that could not be searched because the journal was full or disabled.
 	Dropped int `json:"dropped"`
 }
 
-func parseFilter(query url.Values) (f Filter, err error) {
-	get := func(name string) string { return strings.TrimSpace(query.Get(name)) }
-	f = Filter{Cloud: get("cloud"), Method: get("method"), Path: get("path"), Operation: get("operation")}
-	if status := get("status"); status != "" {
-		if f.Status, err = strconv.Atoi(status); err != nil || f.Status < 100 || f.Status > 599 {
-			return f, errors.New("status must be an HTTP status code, such as 429")
-		}
-	}
-	return f, nil
-}
-
-// journal writes the journal, as JSON from behind the entry with the number after.
+// journal writes the entries that the query selects.
 func (a *api) journal(rw http.ResponseWriter, r *http.Request) {
-	filter, err := parseFilter(r.URL.Query())
+	world := a.current()
+	q, err := readJournalQuery(world, r.URL.Query())
 	if err != nil {
 		Refuse(rw, http.StatusBadRequest, err.Error())
 		return
 	}
-	format, after := r.URL.Query().Get("format"), r.URL.Query().Get("after")
-	switch {
-	case slices.Contains([]string{"text", "mermaid", "har"}, format) && after == "":
-		contentType := "text/plain; charset=utf-8"
-		if format == "har" {
-			contentType = "application/json"
-		}
-		rw.Header().Set("Content-Type", contentType)
-		w := &counting{Writer: rw}
-		if err := a.current().WriteJournal(w, format, filter); err != nil && !w.wrote {
-			Refuse(rw, http.StatusBadRequest, err.Error())
-		}
-		return
-	case format != "" && format != "json":
-		Refuse(rw, http.StatusBadRequest, "format must be json, text, mermaid or har, and the after parameter requires json")
+	switch last, enabled := world.JournalEnd(); {
+	case agentOf(r) == PageAgent: // the web UI counts nothing, and learns of a reset only afterward
+	case !enabled:
+		q.mistakes = append(q.mistakes, "the journal is disabled: start the server without a negative -journal-limit")
+	case q.after > last:
+		q.mistakes = append(q.mistakes, fmt.Sprintf("after=%d is beyond the journal's last entry, %d: read last again after a reset", q.after, last))
+	}
+	if !a.options.Policy.Allow(rw, r, q.mistakes) {
 		return
 	}
-	n := 0
-	if after != "" {
-		if n, err = strconv.Atoi(after); err != nil || n < 0 {
-			Refuse(rw, http.StatusBadRequest, "after must be a journal entry number (entries are numbered from 1)")
-			return
-		}
-	}
-	entries, err := a.current().Journal(n, filter)
-	if err != nil {
-		Refuse(rw, http.StatusBadRequest, err.Error())
+	switch q.format {
+	case "json":
+		Reply(rw, http.StatusOK, world.Journal(q.after, q.filter))
 		return
+	case "har":
+		rw.Header().Set("Content-Type", "application/json")
+	default:
+		rw.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	}
-	Reply(rw, http.StatusOK, entries)
+	_ = world.WriteJournal(rw, q.format, q.filter) // fails only if the client has gone away
 }
 
 // entry writes one entry with headers and bodies.

@@ -39,7 +39,7 @@ func TestDecodeArguments(t *testing.T) {
 		{"SetReadLag", `{"azure":"1m","steady":true}`, ReadLagArguments{ReadLag: ReadLag{Azure: backdoor.DurationText(time.Minute), Steady: true}}, ""},
 		{"SetReadLag", `{"azure":"","operations":"0"}`, ReadLagArguments{}, ""},
 		{"SetReadLag", `{"azure":60}`, nil, `a string such as "1m30s"`},
-		{"SetReadLag", `{"azure":"soon"}`, nil, `SetReadLag: invalid duration "soon": its arguments`},
+		{"SetReadLag", `{"azure":"soon"}`, nil, `SetReadLag: invalid duration "soon", want one such as "1m30s": its arguments`},
 		{"SetReadLag", `{"gcp":"1m"}`, nil, `unknown field "gcp"`},
 		{"ClearFailures", `{}`, struct{}{}, ""},
 		{"ClearFailures", `{"all":true}`, nil, "it takes no arguments"},

@@ -39,15 +39,15 @@ func providers() []*arm.Provider {
 	return []*arm.Provider{network.Provider, publicip.Provider, traffic.Provider, privatedns.Provider, storage.Provider, deployments.Provider, extension.Tags, extension.Locks, extension.Permissions, extension.Roles}
 }
 
-// routes lists the simulated routes for people to read.
-func routes() []string {
+// Routes lists the simulated routes for people to read.
+func Routes() []string {
 	return slices.Concat(entra.Routes(), arm.Routes(providers()), tidbcloud.Routes())
 }
 
 // New returns a world without customers: it has a tenant, TiDB Cloud's organization and
 // TiDB Cloud's own Azure subscription.
 func New(settings Settings) *State {
-	k := kernel.New(settings.Seed, settings.Durations, routes)
+	k := kernel.New(settings.Seed, settings.Durations, Routes)
 	k.Speed = settings.Speed
 	entra := entra.New(k)
 	s := &State{kernel: k, entra: entra, arm: arm.New(k, entra, providers(), settings.ThrottleAzure), backDoor: backDoor{readLag: settings.ReadLag}, overrides: settings.Account}
@@ -118,15 +118,16 @@ func (s *State) SeekIDs(position []byte) error { return s.kernel.IDs.Rand.Unmars
 // Changes returns the changes since the last Step or Settle began.
 func (s *State) Changes() []kernel.Change { return s.kernel.Changes }
 
-// metadata is the path at which clients learn the endpoints of Azure.
-const metadata = "/metadata/endpoints"
+// isMetadata reports whether clients learn the endpoints of Azure at a path. Terraform's azurerm
+// provider sends it with two leading slashes, which Azure accepts (assumed).
+func isMetadata(path string) bool { return strings.TrimLeft(path, "/") == "metadata/endpoints" }
 
 // CloudOf returns the cloud that owns a path. The path alone decides, because one port can serve
 // all clouds.
 func CloudOf(path string) kernel.Cloud {
 	first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	switch {
-	case strings.EqualFold(first, "subscriptions"), strings.EqualFold(first, "providers"), strings.EqualFold(strings.Trim(path, "/"), "tenants"), path == metadata:
+	case strings.EqualFold(first, "subscriptions"), strings.EqualFold(first, "providers"), strings.EqualFold(strings.Trim(path, "/"), "tenants"), isMetadata(path):
 		return kernel.Azure
 	case first == "v1beta1":
 		return kernel.TiDBCloud
@@ -137,7 +138,7 @@ func CloudOf(path string) kernel.Cloud {
 // route passes the request to the cloud that owns its path.
 func (s *State) route(now time.Time, r *kernel.Request) kernel.Reply {
 	switch cloud := CloudOf(r.Path); {
-	case r.Path == metadata:
+	case isMetadata(r.Path):
 		return s.arm.Metadata(r)
 	case cloud == kernel.Azure:
 		return s.arm.Answer(now, r)

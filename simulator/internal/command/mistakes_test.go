@@ -1,0 +1,144 @@
+package command
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/control"
+)
+
+func TestMistakesWarnOrFail(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ request, body, want string }{
+		{"GET journal?methd=DELETE", "", `unknown parameter "methd" (did you mean "method"?)`},
+		{"GET journal?method=PTU", "", `did you mean "PUT"`},
+		{"GET journal?method=", "", "has no value"},
+		{"GET journal?method=PUT;status=429", "", "malformed"},
+		{"GET journal?Cloud=aws", "", `cloud "aws" is not one of`},
+		{"GET journal?status=429&status=ok", "", "status must be"},
+		{"GET journal?path=privateEndpoints/.*", "", "not a regular expression"},
+		{"GET journal?after=99999", "", "beyond the journal's last entry"},
+		{"GET journal?after=0&after=1", "", "only one value"},
+		{"GET journal", `{"method":"PUT"}`, "does not read a request body"},
+		{"GET snapshot?state=Active", "", "no query parameters"},
+		{"GET endpoints?name=web", "", "no query parameters"},
+		{"GET documents?path=/subscriptions&api-version=2022-12-01", "", "unknown parameter"},
+		{"DELETE faults?id=fault-1", "", "unknown parameter"},
+		{"DELETE faults", `{"id":"fault-1"}`, "does not read a request body"},
+		{"POST faults", `{"method":"DELTE","status":500}`, `did you mean "DELETE"`},
+		{"POST faults", `{"method":"PUT","method":"GET","status":500}`, "more than once"},
+		{"POST commands/InjectFault", `{"path":"privateEndpoint/*","status":500}`, `did you mean "privateEndpoints/*"`},
+		{"POST commands/AddCluster?displayName=a", "", "unknown parameter"},
+		{"POST requests", `{"method":"GET","path":"/v1beta1/clusters"}{}`, "unexpected data"},
+		{"POST reset?speed=0", "", "unknown parameter"},
+		{"POST reset", `{"scenarios":{}}`, `did you mean "scenario"`},
+		{"POST reset", `{"endpoint":null}`, `did you mean "endpoints"`},
+		{"POST reset", `"{}"`, "encoded twice"},
+		{"POST reset", `{"scenario":{},"faults":[]}`, "replace it"},
+		{"POST reset", `{"scenario":{"faults":[{"method":"DELTE","status":500}]}}`, `fault 1: "DELTE"`},
+	} {
+		t.Run(test.request, func(t *testing.T) {
+			method, route, _ := strings.Cut(test.request, " ")
+			lenient := newInProcess(t)
+			strict := newInProcess(t, "-strict")
+			strict.want(200, "POST", "/_sim/faults", `{"status":503}`)
+			before := strict.want(200, "GET", "/_sim/journal", "")
+			var got struct {
+				Warning string
+				Error   struct{ Message string }
+			}
+			for status, server := range map[int]*inProcess{200: lenient, 400: strict} {
+				if err := json.Unmarshal([]byte(server.want(status, method, "/_sim/"+route, test.body)), &got); err != nil {
+					t.Fatal(err)
+				}
+			}
+			for name, text := range map[string]string{"warning": got.Warning, "log": lenient.log.String(), "error": got.Error.Message} {
+				if !strings.Contains(text, test.want) {
+					t.Errorf("the %s is %q, want %q", name, text, test.want)
+				}
+			}
+			if after := strict.want(200, "GET", "/_sim/journal", ""); after != before {
+				t.Errorf("the rejected request changed something: %s", after)
+			}
+		})
+	}
+}
+
+func TestMistakeInTheScenarioFile(t *testing.T) {
+	t.Parallel()
+	file := writeScenario(t, "faults: [{method: DELTE, status: 500}]")
+	want := "-scenario: " + file + `: fault 1: "DELTE" is not an HTTP method (did you mean "DELETE"?)`
+	if got := newInProcess(t, "-scenario", file).log.String(); got != "Warning: "+want+"\n" {
+		t.Errorf("the log is %q, want %q", got, want)
+	}
+	if err := refusal(t, "-strict", "-scenario", file); err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+func TestDisabledJournalReportsDroppedEntries(t *testing.T) {
+	t.Parallel()
+	p := newInProcess(t, "-journal-limit", "-1")
+	var got control.Entries
+	for range 2 {
+		p.want(401, "GET", subscriptions, "")
+		if err := json.Unmarshal([]byte(p.want(200, "GET", fmt.Sprint("/_sim/journal?after=", got.Last), "")), &got); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got.Count != 0 || got.Dropped != 1 {
+		t.Errorf("got %+v, want one dropped entry", got)
+	}
+	newInProcess(t, "-strict", "-journal-limit", "-1").want(400, "GET", "/_sim/journal", "")
+}
+
+func TestWebUIMayReadBeyondTheJournal(t *testing.T) {
+	t.Parallel()
+	env := serving(t, "-http", "-strict")
+	r := newRequest(t, "GET", env["PRIVATELINKSIM_URL"]+"/_sim/journal?after=999", "")
+	r.Header.Set("Sec-Fetch-Site", "same-origin")
+	if response, text := send(t, http.DefaultClient, r); response.StatusCode != http.StatusOK {
+		t.Errorf("got %d %s, want 200", response.StatusCode, text)
+	}
+}
+
+func TestFaultWithSeveralMethods(t *testing.T) {
+	t.Parallel()
+	p := newInProcess(t, "-strict")
+	p.want(200, "POST", "/_sim/faults", `{"method":"put, delete","path":"/subnets/*","status":503,"times":-1}`)
+	for method, status := range map[string]int{"PUT": 503, "DELETE": 503, "GET": 401} {
+		p.want(status, method, p.current.Load().subnetID+"?api-version=2024-05-01", "")
+	}
+}
+
+func TestErrorsDoNotDependOnTheGoVersion(t *testing.T) {
+	t.Parallel()
+	p := newInProcess(t)
+	for _, test := range []struct{ method, route, body, want string }{
+		{"POST", "requests", ``, "unexpected end of JSON input"},
+		{"POST", "requests", `{'method'}`, "invalid character in JSON input"},
+		{"POST", "requests", `[]`, "found array, want object"},
+		{"POST", "requests", `{"method":1}`, "method: found number, want string"},
+		{"POST", "commands/AddEndpoint", `{"tags":{"a":1}}`, "tags: each value must be a string"},
+		{"POST", "commands/SetReadLag", `{"steady":1}`, "SetReadLag: steady: found number, want boolean"},
+		{"POST", "clock/advance", `{"duration":"5"}`, "Advance: invalid duration"},
+		{"PUT", "state", `{"Now":1}`, "a JSON value has the wrong type or format"},
+		{"PUT", "state", `{"Now":"today"}`, "a JSON value has the wrong type or format"},
+	} {
+		if got := p.want(400, test.method, "/_sim/"+test.route, test.body); !strings.Contains(got, ": "+test.want) {
+			t.Errorf("%s %s: got %s, want %q", test.route, test.body, got, test.want)
+		}
+	}
+}
+
+func TestMetadataWithTwoSlashes(t *testing.T) {
+	t.Parallel()
+	p := newInProcess(t)
+	const metadata = "/metadata/endpoints?api-version=2022-09-01"
+	if got, want := p.want(200, "GET", "/"+metadata, ""), p.want(200, "GET", metadata, ""); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
