@@ -22,8 +22,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The CLI's scripts in internal/cli/testdata/scripts/fleet test the shared runner in depth.
-
 type fixture struct {
 	*testing.T
 	*endpointtest.Clouds
