@@ -23,11 +23,24 @@ func (s EndpointSnapshot) fromService(service ServiceSnapshot, targets bool) (di
 			difference{"region", s.Region, service.Region + ", the cluster's region", "create a private endpoint in " + failure.Text(service.Region)})
 	}
 	if service.Identified() && !targets {
-		differences = append(differences,
-			difference{"target", s.ServiceID, service.ResourceID, "create another private endpoint for this cluster, or delete the existing endpoint"})
+		target := difference{"target", s.ServiceID, service.ResourceID, "create another private endpoint for this cluster, or delete the existing endpoint"}
+		if Dead(s.ConnectionStatus) {
+			target.want += "; " + NoTraffic(s.ConnectionStatus)
+			target.remedy = RemedyFormerCluster
+		}
+		differences = append(differences, target)
 	}
 	return differences
 }
+
+// NoTraffic describes an endpoint whose connection is [Dead].
+func NoTraffic(status privatelink.ConnectionStatus) string {
+	return "the endpoint is " + string(status) + " and carries no traffic"
+}
+
+// RemedyFormerCluster is the remedy for an endpoint with a dead connection to another service.
+const RemedyFormerCluster failure.Advice = "check the cluster and the node group. If the endpoint's cluster was deleted or re-created, " +
+	"delete the endpoint and connect it again[. To delete it, {Client.Disconnect} needs the former cluster's ID]"
 
 // RegionDiffers reports whether the endpoint is known to be in another region than the service.
 func (s EndpointSnapshot) RegionDiffers(service ServiceSnapshot) bool {
