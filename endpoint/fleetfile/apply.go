@@ -21,7 +21,7 @@ type Result struct {
 	// Entries and Deletions correspond to the items of the plan. An item without an error has been
 	// connected or deleted.
 	Entries, Deletions []Item
-	// Warnings contains the plan's warnings about endpoints, followed by any new warnings.
+	// Warnings contains the plan's warnings about endpoints, and any new warnings.
 	Warnings []string
 }
 
@@ -49,5 +49,5 @@ func (p *Plan) Apply(ctx context.Context, options *ApplyOptions) (Result, error)
 	if err == nil {
 		_, err = fleetrun.Failures(slices.Concat(entries, deletions))
 	}
-	return Result{itemsOf(entries, finished), itemsOf(deletions, finished), run.Warnings()}, err
+	return Result{itemsOf(entries, finished), itemsOf(deletions, finished), textsOf(run.Warnings())}, err
 }

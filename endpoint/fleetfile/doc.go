@@ -12,5 +12,8 @@
 //   - Pruning comes last, and runs only if every listed endpoint is connected.
 //   - Pruning deletes at most half of the fleet, or [PlanOptions].MaxDeletions.
 //
+// Use errors.As to get an [endpoint.Error] with a code and a remedy. Its advice has the terms of package
+// endpoint, and the names of this package's fields, such as "PlanOptions.MaxDeletions".
+//
 // To keep endpoints connected from a long-running process, use [endpoint.Fleet] instead.
 package fleetfile

@@ -3,7 +3,6 @@ package fleetfile
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -106,14 +105,21 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 	run.FindObstacles(ctx)
 	entries, deletions := run.PlanEntries(ctx), run.PlanDeletions()
 	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("plan fleet file: %w", err)
+		return nil, &endpoint.Error{Op: "plan fleet file", Found: err.Error(), Err: err}
 	}
-	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: slices.Clone(run.Warnings())}
-	plan.Warnings = append(plan.Warnings, run.CheckTimeout(ctx)...)
+	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: textsOf(run.Warnings())}
+	plan.Warnings = append(plan.Warnings, textsOf(run.CheckTimeout(ctx))...)
 	all := slices.Concat(entries, deletions)
 	plan.Summary, plan.overview = Summary(fleetrun.Summarize(all)), fleetrun.Overview(all)
 	plan.run.Store(run)
 	return plan, run.CheckLimit()
+}
+
+func textsOf(warnings []fleetrun.Warning) (texts []string) {
+	for _, w := range warnings {
+		texts = append(texts, w.String())
+	}
+	return texts
 }
 
 func itemsOf(items []fleetrun.Item, convert func(fleetrun.Item) Item) (all []Item) {

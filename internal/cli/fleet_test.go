@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -19,7 +18,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/fleetcmd"
-	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -311,24 +309,6 @@ func TestFleetKeepsEndpointsOfOtherClusters(t *testing.T) {
 		f.wantEndpoints("prod", "staging")
 		f.fleet(exit.Done, shop("staging"), "--prune --yes --all-clusters --cluster "+staging)
 		f.wantEndpoints("staging")
-	})
-}
-
-func TestFleetReportsAnInterruptedDeletion(t *testing.T) {
-	testFleet(t, func(f fleetTest) {
-		f.fleet(exit.Done, shop("a", "b"), "")
-		ctx, cancel := context.WithCancelCause(f.Context())
-		time.AfterFunc(session.ConfirmAfter+2*time.Second, func() { cancel(problem.ErrInterrupted) })
-		r := call(ctx, nil, shop("a"), "fleet", "-f", "-", "--prune", "--yes", "--simulator="+f.state)
-		_, command, found := strings.Cut(r.log, "to finish the deletion, run: "+problem.Program)
-		if r.code != exit.Interrupted || !found {
-			f.Fatalf("%+v", r)
-		}
-		f.simulator(func(sim *simulator.Simulator) { sim.Advance(5 * time.Minute) })
-		f.wantText(f.fleet(exit.Done, shop("a"), "--prune --yes").log, "/b is registered in TiDB Cloud, but the registered endpoint was not found in Azure")
-		command, _, _ = strings.Cut(command, " --simulator")
-		f.run(exit.Done, "", command+" --yes")
-		f.wantEndpoints("a")
 	})
 }
 

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,7 +34,7 @@ func TestWords(t *testing.T) {
 	named := map[endpoint.Term]bool{endpoint.TermRefresh: true}
 	for _, c := range everyCommand(root) {
 		for term, word := range base.WordsOf(c) {
-			if named[term] = true; !slices.Contains(endpoint.PossibleTermValues(), term) {
+			if named[term] = true; !slices.Contains(endpoint.PossibleTermValues(), term) && base.FleetWords()[term] == "" {
 				t.Errorf("there is no term %s", term)
 			}
 			of := c
@@ -73,5 +75,28 @@ func TestWordsOfCommands(t *testing.T) {
 		if got, want := advice.In(base.WordsOf(c)), "delete it with tidbprivatelink disconnect, then create it again"+end; got != want {
 			t.Errorf("%s says %q, want %q", command, got, want)
 		}
+	}
+}
+
+// A term without a name would leave a gap in a message.
+func TestFleetNamesEveryTerm(t *testing.T) {
+	t.Parallel()
+	words, unused := base.WordsOf(&cobra.Command{Use: "fleet"}), base.FleetWords()
+	terms := regexp.MustCompile(`[ "]\{([A-Za-z][A-Za-z.' ]+)\}`)
+	files, _ := filepath.Glob("../manage/*/*.go")
+	for _, file := range slices.DeleteFunc(files, func(file string) bool { return strings.HasSuffix(file, "_test.go") }) {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range terms.FindAllSubmatch(source, -1) {
+			term := endpoint.Term(match[1])
+			if delete(unused, term); words[term] == "" {
+				t.Errorf("%s uses the term %s, which has no name", file, term)
+			}
+		}
+	}
+	if len(unused) > 0 {
+		t.Errorf("no message uses %v", unused)
 	}
 }

@@ -1,6 +1,9 @@
 package failure
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // Term is a placeholder in an [Advice] for something that each front end names differently, such as
 // a method, a command or a flag. Its value is the name in the Go API.
@@ -17,6 +20,22 @@ type Advice string
 // Text escapes external text, such as a cloud's message or an ID, for use in an Advice.
 func Text(text string) Advice {
 	return Advice(strings.NewReplacer(`\`, `\\`, `[`, `\[`, `]`, `\]`, `{`, `\{`, `}`, `\}`).Replace(text))
+}
+
+// Advicef formats an Advice. It escapes each argument with [Text].
+func Advicef(format Advice, args ...any) Advice {
+	texts := make([]any, len(args))
+	for i, arg := range args {
+		texts[i] = escaped{arg}
+	}
+	return Advice(fmt.Sprintf(string(format), texts...))
+}
+
+type escaped struct{ value any }
+
+// Format implements [fmt.Formatter].
+func (e escaped) Format(f fmt.State, verb rune) {
+	_, _ = fmt.Fprint(f, string(Text(fmt.Sprintf(fmt.FormatString(f, verb), e.value))))
 }
 
 // In renders the advice with the given names. It leaves out each optional part that has a term

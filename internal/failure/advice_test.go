@@ -57,3 +57,10 @@ func FuzzAdvice(f *testing.F) {
 		}
 	})
 }
+
+func TestAdvicefKeepsArgumentsAsText(t *testing.T) {
+	got := Advicef("rename %q[ with {Tool}] to %s %d", `a"[{b}]`, `\{c}`, 1).In(nil)
+	if want := `rename "a\"[{b}]" to \{c} 1`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

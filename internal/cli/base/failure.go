@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -132,6 +133,9 @@ func WordsOf(c *cobra.Command) problem.Words {
 		endpoint.TermFailFast:         "--fail-fast",
 		endpoint.TermAzureAddress:     EnvResourceManager,
 		endpoint.TermTiDBCloudAddress: EnvTiDBCloud,
+	}
+	if c.Name() == "fleet" {
+		maps.Copy(w, FleetWords())
 	}
 	if c.Flags().Lookup("node-group") != nil {
 		w[endpoint.TermNodeGroup] = "--cluster and --node-group"

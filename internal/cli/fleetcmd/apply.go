@@ -37,7 +37,7 @@ func (c *command) confirm(ctx context.Context) error {
 		return nil
 	}
 	// The warnings can affect the answer, and a run that stops here has no result to print them with.
-	if c.printWarnings(); limit != nil {
+	if c.print(c.warnings()); limit != nil {
 		return limit
 	}
 	answer, err := c.app.Ask(ctx, fmt.Sprintf("Deleting an endpoint drops its database connections. Delete %d of the %d endpoints that fleet %q owns? [y/N] ", deleted, owned, c.name))

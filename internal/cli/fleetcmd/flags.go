@@ -27,7 +27,7 @@ type options struct {
 }
 
 func (o *options) register(flags *pflag.FlagSet) {
-	o.changed, o.Wording.CLI = flags.Changed, true
+	o.changed = flags.Changed
 	base.NameFlags(&o.Flags, flags)
 	base.SubnetFlag(&o.properties, flags)
 	flags.VarP(&o.file, "file", "f", "Path to the YAML or JSON fleet `file`, or - for stdin")

@@ -4,9 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
@@ -22,16 +20,13 @@ type command struct {
 	session *session.Session
 	name    string // of the fleet
 	run     *fleetrun.Run
-	shown   int // the number of warnings that have been printed
+	shown   map[string]bool // the warnings that have been printed
 }
 
 func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetdoc.File, o options) (_ *output.Document, err error) {
-	c := &command{options: o, app: a, session: s, name: file.Name}
-	c.Defaults, c.Organization, c.Wording.Disconnect = s.Defaults, s.Organization(), c.disconnectCommand
-	c.Wording.Describe = func(err error) (text, remedy string) {
-		view := s.Words.Failure(err)
-		return view.Error, view.Remedy
-	}
+	c := &command{options: o, app: a, session: s, name: file.Name, shown: map[string]bool{}}
+	c.Defaults = s.Defaults
+	c.Organization = s.Organization()
 	s.Progress.Named = true
 	if c.run, err = fleetrun.New(ctx, s.Client, file, c.Options); err != nil {
 		return nil, err
@@ -45,46 +40,16 @@ func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetd
 	if o.dryRun {
 		return c.plan(ctx)
 	}
-	for _, warning := range c.run.CheckTimeout(ctx) {
-		s.Warn(warning)
-	}
+	c.print(c.worded(c.run.CheckTimeout(ctx)))
 	if err := c.confirm(ctx); err != nil {
 		return nil, err
 	}
 	return c.apply(ctx)
 }
 
-func (c *command) disconnectCommand(spec endpoint.Spec) string {
-	line := []string{"disconnect", spec.EndpointID.String(), "--cluster", spec.NodeGroup.Cluster}
-	if spec.SubnetID.Name != "" {
-		line = append(line, "--subnet", spec.SubnetID.String())
-	}
-	if spec.NodeGroup.ID != "" {
-		line = append(line, "--node-group", spec.NodeGroup.ID)
-	}
-	return problem.CommandLine(append(line, c.app.RepeatedFlags()...))
-}
-
-// warnings returns all warnings so far.
-func (c *command) warnings() []string {
-	if len(c.file.ignored) == 0 {
-		return c.run.Warnings()
-	}
-	ignored := strings.Join(c.file.ignored, ", ") + ": ignored, because only the last --file applies; run the command once for each fleet, and list all of a fleet's endpoints in one file"
-	return append([]string{ignored}, c.run.Warnings()...)
-}
-
-// printWarnings prints the warnings that are new.
-func (c *command) printWarnings() {
-	for _, warning := range c.warnings()[c.shown:] {
-		c.session.Warn(warning)
-		c.shown++
-	}
-}
-
 // newDocument returns the parts that the plan and the result share.
 func (c *command) newDocument(items []fleetrun.Item) *output.Document {
-	d := &output.Document{Warnings: c.warnings()[c.shown:]}
+	d := &output.Document{Warnings: c.unshown(c.warnings())}
 	if len(items) == 0 {
 		d.Next = fmt.Sprintf("No endpoints of fleet %q were found.\n", c.name)
 		return d

@@ -10,6 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -37,14 +38,13 @@ func (r *Run) checkAdoption(i int, readErr error) error {
 	case errors.Is(readErr, endpoint.ErrNotFound):
 		return &endpoint.Error{
 			Op: "adopt endpoint", Origin: endpoint.OriginAzure, Resource: m.Spec.EndpointID.String(), Err: endpoint.CodeNotReady,
-			Found: "its owner is unknown, because the last read did not find it", Remedy: r.options.Wording.format("{again} in 2 minutes"),
+			Found: "its owner is unknown, because the last read did not find it", Remedy: "apply the file again in 2 minutes",
 		}
 	case r.options.AdoptFrom != "" && owner != "" && !strings.EqualFold(owner, r.file.Name):
-		return &endpoint.Error{
+		return failure.Advise(&endpoint.Error{
 			Op: "adopt endpoint", Origin: endpoint.OriginAzure, Resource: m.Spec.EndpointID.String(), Err: endpoint.ErrMismatch,
-			Found:  fmt.Sprintf("it is owned by fleet %q, not %q", owner, r.options.AdoptFrom),
-			Remedy: r.options.Wording.format("to move it to this fleet, pass {adopt-from} ") + problem.Quoted(owner),
-		}
+			Found: fmt.Sprintf("it is owned by fleet %q, not %q", owner, r.options.AdoptFrom),
+		}, failure.Advicef("remove the entry, or adopt the endpoint from that fleet[ with {PlanOptions.AdoptFrom} %s]", problem.Quoted(owner)))
 	}
 	return readErr
 }

@@ -3,10 +3,12 @@ package fleetrun
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -48,16 +50,14 @@ func (r *Run) statesSubscription(i int) bool {
 
 // checkMove returns an error if entry i could refer to one of the targets with other defaults or another subnet.
 func (r *Run) checkMove(i int, targets []prune.Target) error {
-	const format = `pruning would delete this endpoint from %[1]s %[3]s, because the entry sets no %[1]s and defaults to %[4]s, so nothing was changed; ` +
-		`set "%[2]s: %[3]s" and the endpoint's subnet in the entry to keep the endpoint, or "%[2]s: %[4]s" to delete it`
 	id := r.members[i].Spec.EndpointID
 	for _, target := range targets {
 		switch old := target.Spec.EndpointID; {
 		case target.Err != nil, r.members[i].Err != nil:
 		case !strings.EqualFold(old.SubscriptionID, id.SubscriptionID) && !r.statesSubscription(i):
-			return problem.Usagef(format, "subscription", "subscription", old.SubscriptionID, id.SubscriptionID)
+			return wouldMove("subscription", "subscription", old.SubscriptionID, id.SubscriptionID)
 		case !strings.EqualFold(old.ResourceGroupName, id.ResourceGroupName) && !r.statesGroup(i):
-			return problem.Usagef(format, "resource group", "resourceGroup", old.ResourceGroupName, id.ResourceGroupName)
+			return wouldMove("resource group", "resourceGroup", old.ResourceGroupName, id.ResourceGroupName)
 		}
 	}
 	return nil
@@ -78,13 +78,13 @@ func (r *Run) checkCluster(specs []endpoint.Spec) error {
 		}
 	}
 	if cluster := r.scope(specs).Cluster; len(specs) == 0 && len(outside) > 0 && (r.usesDefaultCluster() || r.namedElsewhere[cluster]) {
-		return r.wrongCluster(cluster)
+		return wrongCluster(cluster)
 	}
 	ownsListed := r.deletions.Kept > 0 || slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return selected[inventory.Key(spec.EndpointID)] })
 	for _, cluster := range r.file.Clusters {
 		used := slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.NodeGroup.Cluster == cluster })
 		if r.namedElsewhere[cluster] && !used && (len(outside) > 0 || !ownsListed) {
-			return r.wrongCluster(cluster)
+			return wrongCluster(cluster)
 		}
 	}
 	var problems fleetdoc.Problems
@@ -92,15 +92,22 @@ func (r *Run) checkCluster(specs []endpoint.Spec) error {
 		switch cluster := spec.NodeGroup.Cluster; {
 		case r.stated(i).Cluster != "" && !r.namedElsewhere[cluster]:
 		case outside[nameOf(spec)]:
-			problems.Add(r.file.Where(i), cmp.Or(r.file.Source(i).EmptyFields, r.wrongCluster(cluster)))
+			problems.Add(r.file.Where(i), cmp.Or(r.file.Source(i).EmptyFields, wrongCluster(cluster)))
 		case !ownsListed && (len(outside)+len(r.deletions.Unowned) > 0 || r.namedElsewhere[cluster]):
-			problems.Add(r.file.Where(i), r.wrongCluster(cluster))
+			problems.Add(r.file.Where(i), wrongCluster(cluster))
 		}
 	}
 	return problems.Rejection()
 }
 
-func (r *Run) wrongCluster(cluster string) error {
-	return r.options.Wording.reject("your default cluster or the cluster's name selects the endpoints of cluster %s for deletion, but the file may be meant for another cluster, "+
-		"so nothing was changed; specify the cluster's ID in the file[ or with {cluster}]", cluster)
+func wouldMove(place, field, from, to string) error {
+	return problem.Invalid(opPlanDeletions,
+		fmt.Sprintf("pruning would delete this endpoint from %[1]s %[2]s, because the entry sets no %[1]s and defaults to %[3]s, so nothing was changed", place, from, to),
+		failure.Advicef(`set "%s: %s" and the endpoint's subnet in the entry to keep the endpoint, or "%s: %s" to delete it`, field, from, field, to))
+}
+
+func wrongCluster(cluster string) error {
+	return problem.Invalid(opPlanDeletions,
+		"your default cluster or the cluster's name selects the endpoints of cluster "+cluster+" for deletion, but the file may be meant for another cluster, so nothing was changed",
+		"specify the cluster's ID in the file[ or with {Entry.Cluster}]")
 }

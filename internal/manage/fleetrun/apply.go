@@ -149,9 +149,9 @@ func (r *Run) warnOfTags(entries []Item, record *effects.Record) {
 			names = append(names, item.Spec.EndpointID.Name)
 		}
 	}
-	remedy := failure.Advice("[to see the differences, pass {dry-run}; ]to apply the file's tags, {update-tags}")
+	remedy := failure.Advice("to see the differences, use {NewPlan}; to apply the file's tags, use {File.UpdateTags}")
 	if r.file.UpdateTags {
-		remedy = "Azure may not show the update yet, so {again} in 2 minutes; if the warning remains, check whether an Azure Policy assignment overrides the tags"
+		remedy = "Azure may not show the update yet, so apply the file again in 2 minutes; if the warning remains, check whether an Azure Policy assignment overrides the tags"
 	}
 	r.warnOf(names, "the tags in Azure differ from the tags in the fleet file; "+remedy)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -16,6 +17,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
+
+const opPlanDeletions = "plan deletions"
 
 // findDeletions finds what Prune or Delete would delete.
 func (r *Run) findDeletions(ctx context.Context, listed []endpoint.Spec) (err error) {
@@ -25,16 +28,11 @@ func (r *Run) findDeletions(ctx context.Context, listed []endpoint.Spec) (err er
 	}
 	scope := r.scope(listed)
 	if len(listed) == 0 && scope.ResourceGroup.SubscriptionID == "" {
-		return r.options.Wording.reject(`cannot search for the fleet's endpoints because no subscription is specified; [use {subscription}, or ]set "subscription" under "defaults" in the file`)
+		return problem.Invalid(opPlanDeletions, "cannot search for the fleet's endpoints because no subscription is specified",
+			`set "subscription" under "defaults" in the file[, or use {File.Defaults.Subscription}]`)
 	}
 	if r.deletions, err = r.fleet.Plan(ctx, scope); err != nil {
 		return err
-	}
-	otherCluster := r.options.Wording.format("%w (%s); to delete the endpoint, check that no other fleet has the same name, then add the cluster to a top-level \"clusters\" list in the file, or pass {all-clusters}")
-	for i, target := range r.deletions.Targets {
-		if errors.Is(target.Err, prune.ErrOtherCluster) {
-			r.deletions.Targets[i].Err = fmt.Errorf(otherCluster, target.Err, target.Spec.NodeGroup.Cluster)
-		}
 	}
 	r.warnOfLeftovers()
 	return nil
@@ -65,25 +63,11 @@ func (r *Run) warnOfLeftovers() {
 		return names
 	}
 	plan := r.deletions
-	r.warnOf(namesOf(plan.Unowned), "listed in the file but not owned by this fleet, and therefore not deleted; to delete such an endpoint, use {disconnect}")
-	r.warnOf(namesOf(plan.Missing), "listed in the file but not found in Azure; if such an endpoint was created recently, wait and {again}")
-	for _, o := range plan.Unchecked {
-		r.warnf("%s may have a leftover registration at cluster %s, whose endpoint service could not be read; unless that cluster is being deleted, check it with {audit}",
-			o.PrivateEndpointID, o.NodeGroup.Cluster)
-	}
-	const orphaned = "%s is registered in TiDB Cloud, but the registered endpoint was not found in Azure or could not be read, so its owner is unknown; "
-	for _, o := range plan.Orphans {
-		if o.Reused { // Disconnect rejects an endpoint of another service
-			r.warnf(orphaned+"the name is now used for another cluster or node group, so delete the registration at node group %s of cluster %s on the Networking page of the TiDB Cloud console",
-				o.PrivateEndpointID, o.NodeGroup.ID, o.NodeGroup.Cluster)
-		} else {
-			r.warnf(orphaned+"if {audit} confirms that the endpoint is missing, %s",
-				o.PrivateEndpointID, r.options.Wording.howToDisconnect(endpoint.Spec{EndpointID: o.PrivateEndpointID, NodeGroup: o.NodeGroup}))
-		}
-	}
+	r.warnOf(namesOf(plan.Unowned), "listed in the file but not owned by this fleet, and therefore not deleted; to delete such an endpoint, use {Client.Disconnect}")
+	r.warnOf(namesOf(plan.Missing), "listed in the file but not found in Azure; if such an endpoint was created recently, wait and apply the file again")
+	r.warnOfOrphans()
 	if len(plan.Denied) > 0 {
-		cause, _ := r.options.Wording.describe(plan.Denied[0])
-		r.warnf("the search skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: %s", cause)
+		r.warn(Warning{Text: "the search skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: ", Cause: plan.Denied[0]})
 	}
 	if n := len(plan.Unsearched); n > 0 {
 		r.warnf("your Azure credential cannot list the endpoints in %s (%s); if the fleet has endpoints there, they are found only if you can read them",
@@ -108,10 +92,11 @@ func (r *Run) CheckLimit() error {
 	}
 	switch o := r.options; {
 	case o.MaxDeletions != nil && deleted > *o.MaxDeletions:
-		return o.Wording.reject("the number of endpoints to delete is %d, but {max-deletions} is %d; nothing was changed", deleted, *o.MaxDeletions)
+		return problem.Invalid(opPlanDeletions, fmt.Sprintf("the number of endpoints to delete is %d, but the limit is %d, so nothing was changed", deleted, *o.MaxDeletions),
+			failure.Advicef("check that the file is complete, then raise the limit to %d[ ({PlanOptions.MaxDeletions} is %d)]", deleted, *o.MaxDeletions))
 	case o.MaxDeletions == nil && o.Prune && 2*deleted > owned:
-		return o.Wording.reject("pruning would delete %d of the %d endpoints that fleet %q owns, so nothing was changed; check that the file is complete, then pass {max-deletions} %d",
-			deleted, owned, r.file.Name, deleted)
+		return problem.Invalid(opPlanDeletions, fmt.Sprintf("pruning would delete %d of the %d endpoints that fleet %q owns, so nothing was changed", deleted, owned, r.file.Name),
+			failure.Advicef("check that the file is complete, then raise the limit[ with {PlanOptions.MaxDeletions} %d]", deleted))
 	}
 	return nil
 }
@@ -144,49 +129,52 @@ func (r *Run) delete(ctx context.Context, progress Progress, allowed func(checkT
 	if len(items) == 0 {
 		return nil
 	}
-	nodeGroups := map[endpoint.NodeGroupID]endpoint.NodeGroupID{} // nothing can be read after an interruption
-	for _, item := range pending(items) {
-		if _, known := nodeGroups[item.Spec.NodeGroup]; !known {
-			nodeGroups[item.Spec.NodeGroup] = r.withNodeGroup(ctx, item.Spec).NodeGroup
-		}
-	}
 	guard := func(checkTargets func()) error {
 		defer progress.begin(len(items), "deleted")
-		if !allowed(checkTargets) { // an old endpoint must keep working if the entry that replaces it has failed
-			return errors.New(r.options.Wording.format("not deleted, because a listed endpoint could not be connected; fix that endpoint and {again}"))
+		// An old endpoint must keep working if the entry that replaces it has failed. If the context has
+		// ended, no deletion starts, and each reports that instead.
+		if !allowed(checkTargets) && ctx.Err() == nil {
+			return &endpoint.Error{
+				Op: "delete endpoint", Err: endpoint.CodeNotReady,
+				Found: "not deleted, because a listed endpoint could not be connected", Remedy: "fix that endpoint and apply the file again",
+			}
 		}
 		return nil
 	}
 	defer progress.end()
 	ctx, record := effects.NewContext(ctx)
+	var unfinished []string
 	for i, err := range r.fleet.Delete(ctx, r.deletions.Targets, guard) {
+		spec := items[i].Spec
+		var leftover *prune.LeftoverError
+		if errors.As(err, &leftover) {
+			err = leftover.Err
+		}
+		switch {
+		case leftover != nil && !r.listed[inventory.Key(spec.EndpointID)]:
+			r.leftovers = append(r.leftovers, spec)
+		case err != nil && record.Of(spec.EndpointID).MayHaveDeleted():
+			unfinished = append(unfinished, spec.EndpointID.Name)
+		}
 		items[i].Err = err
 		progress.done(ctx, items[i])
 	}
-	var unfinished []string
-	for _, item := range items {
-		if did := record.Of(item.Spec.EndpointID); item.Err != nil {
-			if did.PrivateEndpoint == effects.Deleted || did.Registration == effects.Deleted {
-				unfinished = append(unfinished, item.Spec.EndpointID.Name)
-			}
-			item.Spec.NodeGroup = nodeGroups[item.Spec.NodeGroup]
-			r.warnOfFailedDeletion(ctx, item, did, r.listed[inventory.Key(item.Spec.EndpointID)])
-		}
-	}
-	r.warnOf(unfinished, "reported as not deleted, but a cloud has accepted the deletion, so database connections may already be lost")
+	r.warnOfHiddenErrors(ctx, items)
+	r.warnOf(unfinished, "reported as not deleted, but a cloud may have accepted the deletion, so database connections may already be lost; if another run leaves such an endpoint in Azure, use {Client.Disconnect}")
 	return items
 }
 
-// warnOfFailedDeletion warns of a deletion that another run may not finish, because the file does not list it.
-func (r *Run) warnOfFailedDeletion(ctx context.Context, item Item, did effects.Endpoint, listed bool) {
-	err := item.Err
-	interrupted := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)) || errors.Is(err, endpoint.ErrTemporary))
-	if ctx.Err() != nil && !interrupted && errors.As(err, new(*endpoint.Error)) { // the interruption would hide it
-		cause, remedy := r.options.Wording.describe(err)
-		r.warnf("%s", strings.TrimSuffix(strings.TrimSuffix(cause, ".")+"; "+remedy, "; "))
+// warnOfHiddenErrors warns of each kind of lasting failure in an interrupted run, whose own error would hide it.
+func (r *Run) warnOfHiddenErrors(ctx context.Context, items []Item) {
+	if ctx.Err() == nil {
+		return
 	}
-	if halfway := did.MayHaveDeleted() && (did.PrivateEndpoint != effects.Deleted || did.Registration != effects.Deleted); halfway && !listed && !errors.Is(err, endpoint.ErrMismatch) {
-		r.warnf("the deletion of %s did not finish, so the private endpoint or its registration may remain, and another run may not find it; to finish the deletion, %s",
-			item.Spec.EndpointID.Name, r.options.Wording.howToDisconnect(item.Spec))
+	var problems fleetdoc.Problems
+	for _, item := range items {
+		err := item.Err
+		transient := errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)) || errors.Is(err, endpoint.ErrTemporary)
+		if !transient && problems.Add(item.Location, err) {
+			r.warn(Warning{Cause: err})
+		}
 	}
 }

@@ -2,10 +2,10 @@ package fleetrun
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
@@ -27,16 +27,22 @@ func (r *Run) estimate() (minutes, changes int) {
 }
 
 // CheckTimeout returns warnings if the context's deadline is too close for the run to finish, or to delete safely.
-func (r *Run) CheckTimeout(ctx context.Context) (warnings []string) {
+func (r *Run) CheckTimeout(ctx context.Context) (warnings []Warning) {
 	minutes, changes := r.estimate()
-	advised := minutes + minutes/4 + 5
 	if minutes > 0 && endsWithin(ctx, clientext.Clock(r.client).Real(time.Duration(minutes)*time.Minute)) {
-		const slow = "creating or deleting %s usually takes about %s, which is more than {timeout} leaves; allow %d minutes, or {again} to resume after the timeout"
-		warnings = append(warnings, fmt.Sprintf(r.options.Wording.format(slow), problem.Counted(changes, "endpoint"), problem.Counted(minutes, "minute"), advised))
+		const slow = "creating or deleting %s usually takes about %s, which is more than {the context's timeout} leaves; allow %d minutes, or apply the file again to resume after the timeout"
+		warnings = append(warnings, Warning{Text: failure.Advicef(slow, problem.Counted(changes, "endpoint"), problem.Counted(minutes, "minute"), withMargin(minutes))})
 	}
 	if _, fits := r.staleReadWait(ctx); !fits && r.deletions.Deletions() > 0 {
-		const risky = "{timeout} leaves no time to rule out stale reads, so an endpoint that has just left the fleet can be deleted; allow %d minutes"
-		warnings = append(warnings, fmt.Sprintf(r.options.Wording.format(risky), advised))
+		warnings = append(warnings, r.staleReadWarning())
 	}
 	return warnings
+}
+
+func withMargin(minutes int) int { return minutes + minutes/4 + 5 }
+
+func (r *Run) staleReadWarning() Warning {
+	const risky = "{the context's timeout} leaves no time to rule out stale reads, so an endpoint that has just left the fleet can be deleted; allow %d minutes"
+	minutes, _ := r.estimate()
+	return Warning{Text: failure.Advicef(risky, withMargin(minutes))}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -38,12 +39,12 @@ func (r *Run) readOwners(ctx context.Context, specs []endpoint.Spec) {
 		case r.file.Name == "":
 			r.warnOf(owners[owner], risk+"to release an endpoint, remove its %s and %s tags in Azure", owner, ownertag.Fleet, ownertag.Cluster)
 		default:
-			r.warnOf(owners[owner], risk+"if it belongs there, remove it from this file; to move it to this fleet, first pass {adopt-from} %s", owner, problem.Quoted(owner))
+			r.warnOf(owners[owner], risk+"if it belongs there, remove it from this file; to move it to this fleet, first pass {PlanOptions.AdoptFrom} %s", owner, problem.Quoted(owner))
 		}
 	}
 }
 
-const howToAdopt = ", so {prune} and {delete} will not delete such an endpoint; to add it to this fleet, pass {adopt}"
+const howToAdopt = ", so {PlanOptions.Prune} and {PlanOptions.Delete} will not delete such an endpoint; to add it to this fleet, pass {PlanOptions.Adopt}"
 
 // warnOfLostOwners warns of other fleets' endpoints whose replacement may have stopped halfway. The tags
 // disappear with the private endpoint, so another run cannot read them.
@@ -54,7 +55,7 @@ func (r *Run) warnOfLostOwners(entries []Item, record *effects.Record) {
 			lost.add(owner.Fleet, item.Spec)
 		}
 	}
-	r.warnOfEach(lost, "owned by fleet %q, but the ownership tags may have been deleted with the old endpoint; apply that fleet's file before this one, or apply it afterward with {adopt} or {adopt-from}")
+	r.warnOfEach(lost, "owned by fleet %q, but the ownership tags may have been deleted with the old endpoint; apply that fleet's file before this one, or apply it afterward with {PlanOptions.Adopt} or {PlanOptions.AdoptFrom}")
 }
 
 // warnOfCreated warns of the endpoints that the run began to create or replace, and that pruning may miss
@@ -96,14 +97,15 @@ func (r *Run) warnOfCreated(ctx context.Context, entries []Item, record *effects
 // warnOfUnregistered warns of endpoints without a registration. Only its entry may point a later run to the
 // subscription of such an endpoint.
 func (r *Run) warnOfUnregistered(ctx context.Context, specs []endpoint.Spec) {
-	const risk = "may exist in Azure without a registration in TiDB Cloud, so {prune} and {delete} may not find the endpoint if you remove its entry; "
+	const risk = "may exist in Azure without a registration in TiDB Cloud, so {PlanOptions.Prune} and {PlanOptions.Delete} may not find the endpoint if you remove its entry; "
 	var rest []string
 	for i, spec := range specs {
 		if i < maxNamesInWarning {
-			r.warnOf([]string{spec.EndpointID.Name}, risk+"before you remove the entry, %s", r.options.Wording.howToDisconnect(r.withNodeGroup(ctx, spec)))
+			spec = r.withNodeGroup(ctx, spec)
+			r.warn(Warning{Text: failure.Advicef("%s: "+risk+"before you remove the entry, ", spec.EndpointID.Name), Disconnect: &spec})
 		} else {
 			rest = append(rest, spec.EndpointID.Name)
 		}
 	}
-	r.warnOf(rest, risk+"before you remove such an entry, delete its endpoint with {disconnect}")
+	r.warnOf(rest, risk+"before you remove such an entry, delete its endpoint with {Client.Disconnect}")
 }

@@ -18,7 +18,7 @@ func (r *Run) waitForCurrentReads(ctx context.Context, progress Progress) {
 		return
 	}
 	if !fits {
-		r.warnf("{timeout} was too short to rule out stale reads of the ownership tags and connection states; use a longer timeout next time")
+		r.warn(r.staleReadWarning())
 		return
 	}
 	notify(progress.Waiting, "waiting up to 2 minutes before deleting, to rule out stale reads")
@@ -77,7 +77,7 @@ func (r *Run) checkPromptly(ctx context.Context, progress Progress, specs []endp
 			return broken
 		}
 		if pass == maxPasses || endsWithin(ctx, took+r.client.ConfirmAfter()) {
-			r.warnf("the last check of the listed endpoints took %s, so pruning may have missed an endpoint that broke in that time; to check the endpoints, {again}[ with {dry-run}]", took.Round(time.Second))
+			r.warnf("the last check of the listed endpoints took %s, so pruning may have missed an endpoint that broke in that time; to check the endpoints, use {NewPlan}", took.Round(time.Second))
 			checkTargets()
 			return nil
 		}
@@ -119,7 +119,7 @@ func (r *Run) unconnected(ctx context.Context, specs []endpoint.Spec) map[int]er
 			errs[i] = &endpoint.Error{
 				Op: "check endpoint", Resource: p.Endpoint.ID.String(), Err: endpoint.CodeNotReady,
 				Found:  "it is no longer connected, and its state is " + string(endpoint.StateOf(p.Service, p.Endpoint)),
-				Remedy: r.options.Wording.format("{again} to reconnect the endpoint"),
+				Remedy: "apply the file again to reconnect the endpoint",
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
+	"fmt"
 	"strings"
 	"time"
 
@@ -16,6 +16,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -34,7 +35,6 @@ type Options struct {
 	Defaults locate.Defaults
 	// Organization resolves cluster names. The default is a new one.
 	Organization *inventory.Organization
-	Wording      Wording
 }
 
 // Deletes reports whether the run looks for endpoints to delete.
@@ -44,34 +44,40 @@ func (o Options) adopts() bool { return o.Adopt || o.AdoptFrom != "" }
 
 // Check rejects options that cannot be used together.
 func (o Options) Check() error {
-	switch w := o.Wording; {
+	const op = "check options"
+	switch {
 	case o.Prune && o.Delete:
-		return w.reject("{prune} and {delete} cannot be used together")
+		return problem.Invalid(op, "pruning and deleting the whole fleet cannot be used together", "choose one[: {PlanOptions.Prune} or {PlanOptions.Delete}]")
 	case o.Delete && o.adopts():
-		return w.reject("{delete} cannot be used with {adopt} or {adopt-from}; adopt the endpoints first")
+		return problem.Invalid(op, "a run that deletes the whole fleet cannot adopt endpoints", "adopt the endpoints first[, without {PlanOptions.Delete}]")
 	case o.AdoptFrom != "" && !fleetdoc.ValidName(o.AdoptFrom):
-		return w.reject(`invalid {adopt-from} %q; use the "name" field of the other fleet's file`, o.AdoptFrom)
-	case o.MaxDeletions != nil && *o.MaxDeletions < 0, o.Concurrency < 0:
-		return w.reject("{max-deletions} and {concurrency} must not be negative")
+		return problem.Invalid(op, fmt.Sprintf("invalid fleet name %q", o.AdoptFrom), `use the "name" field of the other fleet's file[ for {PlanOptions.AdoptFrom}]`)
+	case o.MaxDeletions != nil && *o.MaxDeletions < 0:
+		return problem.Invalid(op, "the deletion limit must not be negative", "use 0 or more[ for {PlanOptions.MaxDeletions}]")
+	case o.Concurrency < 0:
+		return problem.Invalid(op, "the concurrency must not be negative", "use 0 or more[ for {PlanOptions.Concurrency}]")
 	case !o.Deletes() && (o.AllClusters || o.MaxDeletions != nil):
-		return w.reject("{all-clusters} and {max-deletions} require {prune} or {delete}")
+		return problem.Invalid(op, "an option for deletions is set, but the run deletes nothing",
+			"remove the option[; {PlanOptions.AllClusters} and {PlanOptions.MaxDeletions} require {PlanOptions.Prune} or {PlanOptions.Delete}]")
 	}
 	return nil
 }
 
 // CheckFile rejects a file that lacks what the options need.
 func (o Options) CheckFile(f *fleetdoc.File) error {
-	switch w := o.Wording; {
+	const op = "check fleet file"
+	switch {
 	case len(f.Endpoints) == 0 && o.Prune:
-		return w.reject("the file lists no endpoints, so nothing was pruned; to delete the whole fleet, use {delete}")
+		return problem.Invalid(op, "the file lists no endpoints, so nothing was pruned", "list the endpoints to keep[; to delete the whole fleet, use {PlanOptions.Delete}]")
 	case len(f.Endpoints) == 0 && !o.Delete:
-		return w.reject("%w", fleetdoc.WithExample("the file lists no endpoints"))
+		return &problem.UsageError{Err: fleetdoc.WithExample("the file lists no endpoints")}
 	case f.Name == "" && o.adopts():
-		return w.reject(`the fleet has no name, so it cannot adopt endpoints; add a top-level "name" field`)
+		return problem.Invalid(op, "the fleet has no name, so it cannot adopt endpoints", `add a top-level "name" field`)
 	case o.adopts() && strings.EqualFold(f.Name, o.AdoptFrom):
-		return w.reject("{adopt-from} %q is the name of this fleet; use the name of the fleet that owns the endpoints now", o.AdoptFrom)
+		return problem.Invalid(op, fmt.Sprintf("cannot adopt endpoints from %q, which is the name of this fleet", o.AdoptFrom), "use the name of the fleet that owns the endpoints now[ for {PlanOptions.AdoptFrom}]")
 	case f.Name == "" && o.Deletes():
-		return w.reject(`the fleet has no name, so it owns no endpoints; add a top-level "name" field; to delete endpoints that were created while the fleet had no name, use {disconnect}`)
+		return problem.Invalid(op, "the fleet has no name, so it owns no endpoints",
+			`add a top-level "name" field[; to delete endpoints that were created while the fleet had no name, use {Client.Disconnect}]`)
 	}
 	return nil
 }
@@ -87,7 +93,8 @@ type Run struct {
 	members   []prune.Member // one for each entry; none with Delete
 	deletions prune.Plan
 	listed    map[string]bool // the entries by inventory.Key, if the run deletes
-	warnings  []string
+	warnings  []Warning
+	leftovers []endpoint.Spec // the deletions that this run has left half done, and that another run cannot find
 
 	namedElsewhere map[string]bool                   // clusters that a name has selected outside the default project
 	lostClusters   map[string]tidbcloud.ClusterState // clusters that any read has shown as DELETING or DELETED
@@ -103,7 +110,7 @@ func New(ctx context.Context, client *endpoint.Client, file *fleetdoc.File, o Op
 		namedElsewhere: map[string]bool{}, lostClusters: map[string]tidbcloud.ClusterState{},
 	}
 	if o.Organization == nil {
-		r.options.Organization = &inventory.Organization{TiDB: client.TiDB(), Skipped: func(err error) { r.warnf("%v", err) }}
+		r.options.Organization = &inventory.Organization{TiDB: client.TiDB(), Skipped: func(err error) { r.warn(Warning{Cause: err}) }}
 	}
 	if err := r.resolveClusters(ctx); err != nil {
 		return nil, err
@@ -133,9 +140,6 @@ func New(ctx context.Context, client *endpoint.Client, file *fleetdoc.File, o Op
 	r.ignoreOtherClusters()
 	return r, nil
 }
-
-// Warnings returns the warnings so far. Later steps only append to them.
-func (r *Run) Warnings() []string { return slices.Clip(r.warnings) }
 
 // Item is an entry of the file or an endpoint to delete, with its plan or its result.
 type Item struct {
@@ -192,15 +196,4 @@ func specsOf(items []*Item) []endpoint.Spec {
 		specs[i] = item.Spec
 	}
 	return specs
-}
-
-// Failures returns the number of items that have an error, and an error with one problem of each kind.
-func Failures(items []Item) (failed int, err error) {
-	var problems fleetdoc.Problems
-	for _, item := range items {
-		if problems.Add(item.Location, item.Err); item.Err != nil {
-			failed++
-		}
-	}
-	return failed, problems.Err()
 }

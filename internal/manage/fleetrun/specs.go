@@ -65,25 +65,30 @@ func (o Options) Specs(f *fleetdoc.File) ([]endpoint.Spec, error) {
 
 // spec reports missing settings itself, because package locate would ask for flags instead of fields.
 func (o Options) spec(name string, s settings) (endpoint.Spec, error) {
+	const op = "check settings"
 	if name == "" {
 		return endpoint.Spec{}, problem.Usagef(`the required field "endpoint" is missing`)
 	}
 	var noCluster error
 	if cmp.Or(s.Cluster, o.Defaults.Cluster) == "" {
-		noCluster = o.Wording.reject(`no cluster specified; set "cluster" in the entry or in "defaults"[, pass {cluster}, or set TIDBCLOUD_CLUSTER_ID]`)
+		noCluster = problem.Invalid(op, "no cluster specified", `set "cluster" in the entry or in "defaults"[, or use {File.Defaults.Cluster}]`)
 	}
 	subnet := cmp.Or(s.Subnet, o.Defaults.Subnet)
 	id, badSubnet := s.SubnetFor(o.Defaults, subnet, name)
 	switch {
 	case subnet == "":
-		badSubnet = o.Wording.reject(`no subnet specified; set "subnet" in the entry or in "defaults"[, or pass {subnet} (VNET/SUBNET also requires --resource-group, and {subscription} or AZURE_SUBSCRIPTION_ID)]`)
+		badSubnet = problem.Invalid(op, "no subnet specified", `set "subnet" in the entry or in "defaults"[, or use {File.Defaults.Subnet}; VNET/SUBNET also requires {File.Defaults.Subscription} and {File.Defaults.ResourceGroup}]`)
 	case locate.ShortSubnet(subnet) && (id.SubscriptionID == "" || id.ResourceGroupName == ""):
-		badSubnet = o.Wording.reject(`cannot locate a subnet by name alone; use its resource ID, or set "subscription" and "resourceGroup" in the file[ or with {subscription} and --resource-group]`)
+		badSubnet = problem.Invalid(op, "cannot locate a subnet by name alone",
+			`use its resource ID, or set "subscription" and "resourceGroup" in the file[ or with {File.Defaults.Subscription} and {File.Defaults.ResourceGroup}]`)
 	default:
 		badSubnet = problem.InArgument("subnet", badSubnet)
 	}
 	if err := errors.Join(noCluster, badSubnet); err != nil {
 		return endpoint.Spec{}, err
+	}
+	if _, err := s.ParseEndpoint(o.Defaults, id, name); err != nil {
+		return endpoint.Spec{}, problem.InArgument("endpoint", err)
 	}
 	return s.NewSpec(o.Defaults, s.Properties, name)
 }

@@ -37,16 +37,24 @@ func (n Names) NodeGroupID(d Defaults) (endpoint.NodeGroupID, error) {
 
 // EndpointID returns the ID of the endpoint that text names.
 func (n Names) EndpointID(d Defaults, subnet privatelink.SubnetID, text string) (privatelink.PrivateEndpointID, error) {
-	if strings.Contains(text, "/") {
-		id, err := privatelink.ParsePrivateEndpointID(typedID(text))
-		return id, problem.InArgument("ENDPOINT", err)
+	id, err := n.ParseEndpoint(d, subnet, text)
+	if errors.As(err, new(*UnnamedError)) {
+		return id, err
+	}
+	return id, problem.InArgument("ENDPOINT", err)
+}
+
+// ParseEndpoint is EndpointID for a text that is not a command's argument.
+func (n Names) ParseEndpoint(d Defaults, subnet privatelink.SubnetID, text string) (privatelink.PrivateEndpointID, error) {
+	if !NameAlone(text) {
+		return privatelink.ParsePrivateEndpointID(typedID(text))
 	}
 	id := privatelink.PrivateEndpointID{Name: failure.Pasted(text)}
 	id.SubscriptionID, id.ResourceGroupName = n.Placement(d, subnet)
 	if missing := MissingFlags(id.SubscriptionID, id.ResourceGroupName); missing != "" {
 		return id, &UnnamedError{problem.Usagef("cannot locate endpoint %q by name alone; pass its full resource ID, or add %s", text, missing), missing}
 	}
-	return id, problem.InArgument("ENDPOINT", id.Validate())
+	return id, id.Validate()
 }
 
 // Placement returns the subscription and resource group of an endpoint that is specified by name.

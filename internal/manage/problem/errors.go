@@ -7,6 +7,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // UsageError is an error of whoever typed the command.
@@ -18,6 +19,20 @@ func (e *UsageError) Unwrap() error { return e.Err }
 
 // Is makes the error match [endpoint.ErrInvalidArgument] for Go programs.
 func (e *UsageError) Is(target error) bool { return target == endpoint.ErrInvalidArgument }
+
+// As lets Go programs get an [endpoint.Error] from every usage error, including a plain syntax error.
+func (e *UsageError) As(target any) bool {
+	shared, ok := target.(**endpoint.Error)
+	if ok && !errors.As(e.Err, shared) {
+		*shared = &endpoint.Error{Op: "check input", Found: e.Error(), Err: endpoint.CodeInvalidArgument}
+	}
+	return ok
+}
+
+// Invalid returns a usage error with advice, which each front end words for its users.
+func Invalid(op, found string, advice failure.Advice) error {
+	return &UsageError{failure.Advise(&endpoint.Error{Op: op, Found: found, Err: endpoint.CodeInvalidArgument}, advice)}
+}
 
 // Usagef returns a usage error with a text of its own.
 func Usagef(format string, args ...any) error {

@@ -3,12 +3,14 @@ package prune
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -61,10 +63,22 @@ func (t Target) Actions() []endpoint.Action {
 	return []endpoint.Action{endpoint.ActionDeleteEndpoint, endpoint.ActionUnregister}
 }
 
-// ErrOtherCluster is the error of a Target whose cluster is outside the Scope.
-var ErrOtherCluster = errors.New("the endpoint has the fleet's tag, but the fleet file does not use its cluster")
+// ErrOtherCluster matches the error of a Target whose cluster is outside the Scope.
+var ErrOtherCluster = fmt.Errorf("%w: the cluster is out of scope", endpoint.ErrMismatch)
 
-var errNoCluster = errors.New("the endpoint has the fleet's tag, but its " + ownertag.Cluster + " tag is missing; restore the tag, or delete the endpoint with the disconnect command")
+func otherCluster(spec endpoint.Spec) error {
+	return failure.Advise(&endpoint.Error{
+		Op: opDelete, Resource: spec.EndpointID.String(), Err: ErrOtherCluster,
+		Found: "it has the fleet's tag, but the fleet file does not use its cluster (" + spec.NodeGroup.Cluster + ")",
+	}, `to delete the endpoint, check that no other fleet has the same name, then add the cluster to a top-level "clusters" list in the file[, or pass {PlanOptions.AllClusters}]`)
+}
+
+func noClusterTag(spec endpoint.Spec) error {
+	return failure.Advise(&endpoint.Error{
+		Op: opDelete, Origin: endpoint.OriginAzure, Resource: spec.EndpointID.String(), Err: endpoint.ErrMismatch,
+		Found: "it has the fleet's tag, but its " + ownertag.Cluster + " tag is missing",
+	}, "restore the tag, or delete the endpoint[ with {Client.Disconnect}]")
+}
 
 // Plan is what pruning would delete, and what it would leave.
 type Plan struct {
@@ -198,12 +212,12 @@ func (f Fleet) Plan(ctx context.Context, scope Scope) (Plan, error) {
 				group.ID = current[id].TidbNodeGroupID // a tag that was set by hand may omit it
 			}
 			if cluster := target.Spec.NodeGroup.Cluster; cluster == "" {
-				target.Err = errNoCluster
+				target.Err = noClusterTag(target.Spec)
 			} else if !inScope(cluster) {
-				target.Err = ErrOtherCluster
+				target.Err = otherCluster(target.Spec)
 			} else if r, ok := current[id]; ok && lasting(r.EndpointState) && !tagAllows(e.PrivateEndpoint, r) {
 				target.Err = &endpoint.Error{
-					Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
+					Op: opDelete, Origin: endpoint.OriginAzure, Resource: e.ID.String(), Err: endpoint.ErrMismatch,
 					Found:  "it is registered with another cluster or node group than its " + ownertag.Cluster + " tag specifies, so it was not deleted",
 					Remedy: "if the fleet should delete the endpoint, set the tag to " + r.ClusterID + "/" + r.TidbNodeGroupID,
 				}

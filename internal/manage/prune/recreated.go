@@ -45,7 +45,7 @@ func (t Target) checkNotRecreated(ctx context.Context, azure inventory.Azure) er
 
 func recreated(id privatelink.PrivateEndpointID) error {
 	return &endpoint.Error{
-		Op: "delete endpoint", Origin: endpoint.OriginAzure, Resource: id.String(), Err: endpoint.ErrMismatch,
-		Found: "it was re-created after the plan was made, so it was not deleted", Remedy: "run the command again to review the new endpoint",
+		Op: opDelete, Origin: endpoint.OriginAzure, Resource: id.String(), Err: endpoint.ErrMismatch,
+		Found: "it was re-created after the plan was made, so it was not deleted", Remedy: "make a new plan to review the new endpoint",
 	}
 }

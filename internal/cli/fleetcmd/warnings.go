@@ -1,0 +1,71 @@
+package fleetcmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+)
+
+// warnings returns all warnings so far.
+func (c *command) warnings() []string {
+	all := c.worded(c.run.Warnings())
+	if len(c.file.ignored) == 0 {
+		return all
+	}
+	ignored := strings.Join(c.file.ignored, ", ") + ": ignored, because only the last --file applies; run the command once for each fleet, and list all of a fleet's endpoints in one file"
+	return append([]string{ignored}, all...)
+}
+
+// worded returns warnings with flags and commands instead of Go names.
+func (c *command) worded(warnings []fleetrun.Warning) (texts []string) {
+	for _, w := range warnings {
+		text := w.Text.In(c.session.Words)
+		switch {
+		case w.Cause != nil:
+			text += c.session.Words.Failure(w.Cause).String()
+		case w.Disconnect != nil:
+			text += "run: " + c.disconnectCommand(*w.Disconnect)
+		case w.Cleanup != nil:
+			text += "run: " + c.cleanupCommand(*w.Cleanup)
+		}
+		texts = append(texts, text)
+	}
+	return texts
+}
+
+func (c *command) unshown(warnings []string) []string {
+	return slices.DeleteFunc(warnings, func(text string) bool { return c.shown[text] })
+}
+
+// print prints the warnings that are new.
+func (c *command) print(warnings []string) {
+	for _, text := range c.unshown(warnings) {
+		c.session.Warn(text)
+		c.shown[text] = true
+	}
+}
+
+func (c *command) disconnectCommand(spec endpoint.Spec) string {
+	line := []string{"disconnect", spec.EndpointID.String(), "--cluster", spec.NodeGroup.Cluster}
+	if spec.SubnetID.Name != "" {
+		line = append(line, "--subnet", spec.SubnetID.String())
+	}
+	if spec.NodeGroup.ID != "" {
+		line = append(line, "--node-group", spec.NodeGroup.ID)
+	}
+	return problem.CommandLine(append(line, c.app.RepeatedFlags()...))
+}
+
+func (c *command) cleanupCommand(scope endpoint.AuditScope) string {
+	line := []string{"audit", "--delete", "--kind", string(endpoint.FindingKindNoPrivateEndpoint)}
+	for _, id := range scope.ClusterIDs {
+		line = append(line, "--cluster", id)
+	}
+	for _, id := range scope.SubscriptionIDs {
+		line = append(line, "--subscription", id)
+	}
+	return problem.CommandLine(append(line, c.app.RepeatedFlags()...))
+}

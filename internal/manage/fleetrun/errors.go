@@ -1,0 +1,50 @@
+package fleetrun
+
+import (
+	"errors"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
+)
+
+// Failures returns the number of items that have an error, and an error with one problem of each kind.
+// A deletion that other failures have prevented does not determine the error's code.
+func Failures(items []Item) (failed int, err error) {
+	var problems fleetdoc.Problems
+	var causes []error
+	for _, item := range items {
+		if item.Err == nil {
+			continue
+		}
+		failed++
+		prevented := item.deletion && errors.Is(item.Err, endpoint.CodeNotReady)
+		if problems.Add(item.Location, item.Err) && !prevented {
+			causes = append(causes, item.Err)
+		}
+	}
+	if len(causes) == 0 {
+		return failed, problems.Err()
+	}
+	return failed, codedList{problems.Err().(errorList), endpoint.CodeOf(errors.Join(causes...))}
+}
+
+// errorList is a result of [errors.Join].
+type errorList interface {
+	error
+	Unwrap() []error
+}
+
+// codedList gives a list a code without adding an element, because callers may iterate over it.
+type codedList struct {
+	errorList
+	code endpoint.Code
+}
+
+// As provides the code to [endpoint.CodeOf].
+func (l codedList) As(target any) bool {
+	code, ok := target.(*endpoint.Code)
+	if ok {
+		*code = l.code
+	}
+	return ok
+}

@@ -1,0 +1,81 @@
+package fleetrun
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// Warning is a problem that does not fail a run. Each front end words it, and appends the field that is set
+// besides Text, if any.
+type Warning struct {
+	Text failure.Advice
+	// Cause is the error that Text introduces.
+	Cause error
+	// Disconnect is an endpoint that the user should delete.
+	Disconnect *endpoint.Spec
+	// Cleanup is where the user should delete the registrations that have no private endpoint.
+	Cleanup *endpoint.AuditScope
+}
+
+// String words the warning for Go programs.
+func (w Warning) String() string {
+	switch {
+	case w.Cause != nil:
+		return fmt.Sprintf("%s%v", w.Text, w.Cause)
+	case w.Disconnect != nil:
+		return fmt.Sprintf("%scall Client.Disconnect for %s at %s", w.Text, w.Disconnect.EndpointID, w.Disconnect.NodeGroup)
+	case w.Cleanup != nil:
+		return fmt.Sprintf("%scall Client.Audit for the clusters %s and the subscriptions %s, and pass the NoPrivateEndpoint findings to Client.DeleteFindings",
+			w.Text, w.Cleanup.ClusterIDs, w.Cleanup.SubscriptionIDs)
+	}
+	return w.Text.String()
+}
+
+// Warnings returns the warnings so far.
+func (r *Run) Warnings() []Warning { return slices.Concat(r.warnings, r.cleanupWarning()) }
+
+func (r *Run) warn(w Warning) {
+	if !slices.ContainsFunc(r.warnings, func(other Warning) bool { return other.Text == w.Text && other.String() == w.String() }) {
+		r.warnings = append(r.warnings, w)
+	}
+}
+
+func (r *Run) warnf(format failure.Advice, args ...any) {
+	r.warn(Warning{Text: failure.Advicef(format, args...)})
+}
+
+// maxNamesInWarning keeps a warning about thousands of endpoints readable.
+const maxNamesInWarning = 10
+
+// warnOf adds one warning about the named endpoints, if there are any.
+func (r *Run) warnOf(names []string, format failure.Advice, args ...any) {
+	if len(names) > 0 {
+		r.warn(Warning{Text: listOf(names) + ": " + failure.Advicef(format, args...)})
+	}
+}
+
+func listOf(names []string) failure.Advice {
+	slices.Sort(names)
+	list := strings.Join(names[:min(len(names), maxNamesInWarning)], ", ")
+	if more := len(names) - maxNamesInWarning; more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+	return failure.Text(list)
+}
+
+// groups contains endpoint names by something that they have in common.
+type groups map[string][]string
+
+func (g groups) add(key string, spec endpoint.Spec) { g[key] = append(g[key], spec.EndpointID.Name) }
+
+// warnOfEach adds one warning for each group. Its key is the first argument of format.
+func (r *Run) warnOfEach(g groups, format failure.Advice, args ...any) {
+	for _, key := range slices.Sorted(maps.Keys(g)) {
+		r.warnOf(g[key], format, append([]any{key}, args...)...)
+	}
+}
