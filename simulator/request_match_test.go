@@ -10,6 +10,7 @@ import (
 	"github.com/icholy/digest"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/match"
 )
 
 // Each request is first challenged, because it has no nonce or a stale one.
@@ -40,6 +41,20 @@ func TestFaultSelectsAnOperation(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("operation %q: got %v, want %v", operation, got, want)
+		}
+	}
+}
+
+// checkSelectable checks that the list of routes is complete. Otherwise, a strict server would
+// reject a filter for a request that it serves.
+func checkSelectable(t *testing.T, journal simulator.Journal) {
+	t.Helper()
+	for _, e := range journal.Requests() {
+		if e.Status >= http.StatusBadRequest {
+			continue
+		}
+		for _, mistake := range (match.Selection{Cloud: e.Cloud, Method: e.Method, Path: e.Path}).Mistakes() {
+			t.Errorf("%s succeeded, but %s", e.Route, mistake)
 		}
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// Routes lists the simulated routes for people to read.
+// Routes lists the simulated routes for people to read. Path patterns are checked against this
+// list, so it must be complete.
 func Routes(providers []*Provider) []string {
 	routes := []string{
 		"GET /metadata/endpoints",
@@ -27,6 +28,7 @@ func Routes(providers []*Provider) []string {
 		"PUT, GET, HEAD, PATCH, DELETE /subscriptions/{subscription}/resourceGroups/{group}",
 		"GET /subscriptions/{subscription}/resources",
 		"GET /subscriptions/{subscription}/resourceGroups/{group}/resources",
+		"GET /subscriptions/{subscription}/operationresults/{operation}",
 	}
 	for _, p := range providers {
 		routes = p.appendRoutes(routes)
@@ -47,6 +49,9 @@ func (p *Provider) appendRoutes(routes []string) []string {
 			route += "/{operation}"
 		}
 		routes = append(routes, route)
+		if l.Grouped {
+			routes = append(routes, strings.Replace(route, subscription, group, 1))
+		}
 	}
 	for _, t := range p.types {
 		if p.Extends {
@@ -55,10 +60,11 @@ func (p *Provider) appendRoutes(routes []string) []string {
 		}
 		path := p.Namespace + "/" + strings.ReplaceAll(t.Path, "/", "/{name}/")
 		if t.OfSubscription {
-			for _, table := range []map[string]Handler{t.All, t.One} {
-				if methods := methodsOf(table); methods != "" {
-					routes = append(routes, methods+subscription+path)
-				}
+			if methods := methodsOf(t.All); methods != "" {
+				routes = append(routes, methods+subscription+path)
+			}
+			if methods := methodsOf(t.One); methods != "" {
+				routes = append(routes, methods+subscription+path+"/{name}")
 			}
 		}
 		if t.All["POST"] != nil {
@@ -80,7 +86,7 @@ func (p *Provider) appendRoutes(routes []string) []string {
 // methodsOf returns the methods of a table, with a space behind them.
 func methodsOf(table map[string]Handler) string {
 	var methods []string
-	for _, method := range []string{"PUT", "GET", "HEAD", "PATCH", "DELETE"} {
+	for _, method := range []string{"PUT", "GET", "HEAD", "PATCH", "DELETE", "POST"} {
 		if table[method] != nil {
 			methods = append(methods, method)
 		}
@@ -94,7 +100,8 @@ func methodsOf(table map[string]Handler) string {
 // extensionRoutes returns the routes of a type of extension resources, at each kind of scope.
 func (t *Type) extensionRoutes() []string {
 	var routes []string
-	for _, scope := range []string{"", "/resourceGroups/{group}", "/resourceGroups/{group}/providers/{namespace}/{type}/{name}"} {
+	const resource = "/resourceGroups/{group}/providers/{namespace}/{type}/{name}"
+	for _, scope := range []string{"", "/resourceGroups/{group}", resource, resource + "/{type}/{name}"} {
 		path := "/subscriptions/{subscription}" + scope + "/providers/" + t.Full
 		routes = append(routes, methodsOf(t.All)+path)
 		if t.One != nil {
