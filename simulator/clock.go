@@ -252,6 +252,18 @@ func (s *Simulator) Advance(d time.Duration) {
 	s.locked(func(time.Time) { s.touched++ })
 }
 
+// advance runs the command Advance. Through the control API it does not age access tokens, because
+// clients in other processes renew them by the real time.
+func (d door) advance(duration time.Duration) {
+	d.locked(func(now time.Time) {
+		if d.caller != "" {
+			d.state.ExtendTokens(now, duration)
+		}
+		d.clock.advance(duration)
+		d.touched++
+	})
+}
+
 // Pause stops the clock until [Simulator.Resume]; Advance still moves it. Replies
 // tell clients to come back as if it ran. A [Manual] clock stands still anyway. A
 // saved world does not hold it.

@@ -29,7 +29,7 @@ var shellCommands = []backdoor.Command[door]{
 			if a.Duration <= 0 {
 				return ClockStatus{}, backdoor.Invalid(fmt.Sprintf("the duration %v must be positive", time.Duration(a.Duration)), `pass a duration such as {"duration":"5m"}`)
 			}
-			d.Advance(time.Duration(a.Duration))
+			d.advance(time.Duration(a.Duration))
 			return d.Clock(), nil
 		}),
 	backdoor.Define(backdoor.Command[door]{Name: "Pause",

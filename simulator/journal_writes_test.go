@@ -2,6 +2,7 @@ package simulator_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -48,6 +49,21 @@ func TestAssertWrites(t *testing.T) {
 		got := &lastError{TB: t}
 		if test.journal.AssertWrites(got, test.want...); got.text != test.failure {
 			t.Errorf("%s: got the failure %q, want %q", name, got.text, test.failure)
+		}
+	}
+}
+
+func TestAssertWritesFailsIfAnEmptyJournalIsIncomplete(t *testing.T) {
+	t.Parallel()
+	for _, limit := range []int{-1, 1} {
+		sim := simulator.New(&simulator.Options{JournalLimit: limit})
+		sim.AddCluster(simulator.Cluster{})
+		sim.AddCluster(simulator.Cluster{})
+		for i, journal := range []simulator.Journal{sim.Journal(), sim.Journal().Requests(), sim.Journal().Writes()} {
+			got := &lastError{TB: t}
+			if journal.AssertWrites(got); !strings.Contains(got.text, "entries were dropped") {
+				t.Errorf("limit %d, journal %d: got the failure %q", limit, i, got.text)
+			}
 		}
 	}
 }

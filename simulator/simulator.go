@@ -103,7 +103,6 @@ type Options struct {
 type Simulator struct {
 	clock   *clock
 	latency time.Duration
-	instant bool // some work takes no time, see NoDurations
 
 	mu      sync.Mutex
 	state   *world.State
@@ -162,7 +161,7 @@ func newAt(o Options, started time.Time) *Simulator {
 		rateLimit = -1
 	}
 	s := &Simulator{
-		clock: newClock(o.Clock, started), latency: o.Latency, instant: o.Durations.instant(),
+		clock: newClock(o.Clock, started), latency: o.Latency,
 		seed: o.Seed, durations: o.Durations, rateLimit: o.RateLimit, throttle: o.ThrottleAzure,
 		state:   world.New(world.Settings{Seed: o.Seed, Durations: kernel.Durations(o.Durations), RateLimit: rateLimit, ThrottleAzure: o.ThrottleAzure, Speed: o.Clock.speed, ReadLag: o.ReadLag.text(), Account: o.overrides()}),
 		bodies:  newBudget(o.BodyBytes),

@@ -30,10 +30,11 @@ func (w *world) handler(g *gateway, environment func() string, stop *stopper) ht
 	if w.config.library != nil {
 		w.addLibraryRoutes(routes, w.config.library)
 	}
-	return g.look(w.current.Load().sim.Handler(&simulator.HandlerOptions{
+	handler := w.current.Load().sim.Handler(&simulator.HandlerOptions{
 		Page: true, Host: host, Token: w.config.token, Routes: routes, Done: w.stopping, Strict: w.policy.Strict, Warn: w.policy.Warn,
 		Current: func() *simulator.Simulator { return w.current.Load().sim },
-	}))
+	})
+	return g.look(w.restoreSpeed(delayResponses(w.config.responseLatency, handler)))
 }
 
 // maxState bounds a world that is put. What is recorded holds JSON, in which JSON

@@ -251,6 +251,8 @@ func TestCommandsFromBothDoors(t *testing.T) {
 		}
 		d.same("LookupHost", q(`{"networkId":%q,"host":"nowhere.example.com"}`, network), map[string]any{"addresses": []string{}})
 		d.same("Reach", q(`{"networkId":%q,"address":"10.7.0.4:4000"}`, network), map[string]any{"reached": false})
+		_, failed := sim.Apply("SetInstant", []byte(`{"instant":true}`))
+		d.same("SetInstant", `{"instant":true}`, failed)
 
 		for _, c := range sim.Commands() {
 			if !d.used[c.Name] {

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // TestUnproxied checks that the server's host is added to NO_PROXY once and that the user's entries
@@ -60,7 +62,7 @@ func TestFlagsFromEnvironment(t *testing.T) {
 	t.Setenv("PRIVATELINKSIM_LATENCY", "instant")
 	t.Setenv("PRIVATELINKSIM_SEED", "5")
 	c, err := parseFlags("privatelinksim", Options{}, []string{"-latency", "30"}, os.Stderr)
-	if err != nil || c.journalLimit != 7 || c.speed.factor != 30 || c.seed != 5 {
+	if err != nil || c.journalLimit != 7 || c.speed.clock != simulator.Speed(30) || c.seed != 5 {
 		t.Errorf("%+v, %v", c, err)
 	}
 	t.Setenv("PRIVATELINKSIM_SEED", "x")

@@ -26,6 +26,7 @@ type config struct {
 	backend            simulator.Backend // nil for none
 	library            Library           // nil for none
 	speed              timing
+	speedSet           bool // -latency is set, and overrides the durations of a loaded state
 	seed               uint64
 	seeded             bool // -seed is set
 	rateLimit          int
@@ -122,6 +123,9 @@ Control API:
   GET    /_sim/verdicts           Get a snapshot and check whether each registered endpoint works
   GET    /_sim/environment        Get the environment variables, including secrets
   GET    /_sim/endpoints          List the loopback address of each ACTIVE endpoint
+
+Send request bodies with "Content-Type: application/json". A request with a mistake,
+such as an unknown parameter, gets a warning. With -strict, it gets status 400.
 
 Fault kinds: %[2]s.
 In a fault, "skip" is the number of matching requests to let through first, and
@@ -260,6 +264,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 		}
 		c.backend = simulator.BackendAt(address)
 	}
+	c.speedSet = isSet(flags, "latency")
 	if c.speed, err = parseSpeed(latency); err != nil {
 		return c, fmt.Errorf("invalid -latency %q: %w", latency, err)
 	}

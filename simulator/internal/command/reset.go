@@ -45,6 +45,7 @@ func (w *world) postReset(rw http.ResponseWriter, r *http.Request) {
 	}
 	if request.speed.paused {
 		next.sim.Pause()
+		next.startedPaused = true
 	}
 	next.singleUse = request.scenario != w.scenario
 	w.replace(next)
@@ -120,7 +121,7 @@ func (q *resetRequest) setFields(fields map[string]json.RawMessage) (err error) 
 
 func (q *resetRequest) setSpeed(text string) (err error) {
 	if factor, err := strconv.ParseFloat(text, 64); err == nil && factor == 0 {
-		q.speed = stopped
+		q.speed = q.speed.stopped()
 		return nil
 	}
 	if q.speed, err = parseSpeed(text); err != nil {

@@ -14,7 +14,6 @@ const subscriptions = "/subscriptions?api-version=2022-12-01"
 func TestResetRenewsSharedTokens(t *testing.T) {
 	t.Parallel()
 	for _, expire := range [][2]string{
-		{"clock/advance", `{"duration":"2h"}`}, {"clock/advance", `{"duration":"200h"}`},
 		{"faults", `{"kind":"expire-credentials"}`}, {"commands/ExpireCredentials", ""},
 	} {
 		p := newInProcess(t, "-latency", "instant")

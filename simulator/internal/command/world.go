@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/scenario"
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
@@ -42,6 +41,8 @@ type seeded struct {
 	cluster   simulator.ClusterIDs
 	subnetID  string // "" if it was deleted
 	singleUse bool   // its scenario came with a reset, so the next simulator does not adopt its account
+
+	startedPaused bool // by a reset with speed 0
 }
 
 // ownNetwork is in a group of its own, so that programs can add networks as if there were none.
@@ -136,6 +137,9 @@ func (w *world) load(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if w.config.speedSet {
+		w.config.speed.applyTo(sim)
+	}
 	w.replace(newSeeded(sim, w.scenario))
 	return nil
 }
@@ -186,7 +190,7 @@ func (w *world) options(speed timing, seed uint64, account simulator.Account) *s
 		Seed: seed, SubscriptionID: account.SubscriptionID, APIKey: account.APIKey,
 		Clock: speed.clock, Durations: speed.durations, Record: true, RecordBytes: c.recordBytes, BodyBytes: c.bodyBytes,
 		JournalLimit: c.journalLimit, JournalBytes: c.journalBytes, KeepHistory: true, Backend: c.backend, Authority: w.authority,
-		RateLimit: cmp.Or(c.rateLimit, speed.rateLimit), Latency: time.Duration(float64(c.responseLatency) * speed.factor),
+		RateLimit: cmp.Or(c.rateLimit, speed.rateLimit),
 	}
 }
 

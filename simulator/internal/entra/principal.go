@@ -87,7 +87,12 @@ const maxRetired = 100
 // KeepToken stores a token until some time after it expires.
 func (s *State) KeepToken(t *Token) {
 	s.Tokens[TokenSignature(t.Value)] = t
+	expires := t.Expires
 	s.PlanQuietly(t.Expires.Add(s.Lasting(tokenMemory)), func(time.Time) {
+		if t.Expires.After(expires) { // it was extended
+			s.KeepToken(t)
+			return
+		}
 		delete(s.Tokens, TokenSignature(t.Value))
 		s.Retired = append(s.Retired[max(len(s.Retired)+1-maxRetired, 0):], t)
 	})

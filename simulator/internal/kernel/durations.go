@@ -63,3 +63,23 @@ func (d Durations) withDefaults() Durations {
 	}
 	return d
 }
+
+// AnyInstant reports whether any duration has the value that NoDurations gives it.
+func (d *Durations) AnyInstant() bool {
+	for _, row := range durationTable {
+		if *row.field(d) == time.Nanosecond {
+			return true
+		}
+	}
+	return false
+}
+
+// Longest returns the longest time that one step of asynchronous work takes.
+func (d *Durations) Longest() (longest time.Duration) {
+	for _, row := range durationTable {
+		if !row.lasting {
+			longest = max(longest, *row.field(d))
+		}
+	}
+	return longest
+}

@@ -17,6 +17,7 @@ type backDoor struct {
 	readLag  ReadLag
 	lagEnds  *kernel.Event // the end of readLag; nil if only a command ends it
 	roomEnds *kernel.Event // the same for the limit of private endpoints
+	skipTo   time.Time     // the end of the work that was in progress at SetInstant
 }
 
 // endpointNameHold is how long Azure asks to wait before the name of a deleted private endpoint
@@ -119,6 +120,9 @@ var commands = []backdoor.Command[*State]{
 			s.adopt(identityOf(a, now))
 			return nil
 		}),
+	action(backdoor.Command[*State]{Name: "SetInstant", Recorded: true,
+		Does: "makes operations take no time and moves the clock past those in progress, or returns to the default durations"},
+		(*State).setInstant),
 	action(backdoor.Command[*State]{Name: "ExpireCredentials", Told: true,
 		Does: "expires all Azure access tokens and TiDB Cloud nonces, so that clients must authenticate again"},
 		func(s *State, now time.Time, _ struct{}) error {

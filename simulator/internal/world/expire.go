@@ -34,3 +34,15 @@ func (s *State) expireAll(now time.Time) {
 		}
 	}
 }
+
+// ExtendTokens keeps the access tokens that are valid now from aging while the clock skips d.
+func (s *State) ExtendTokens(now time.Time, d time.Duration) {
+	if s.entra.AdoptedUntil.After(now) {
+		s.entra.AdoptedUntil = s.entra.AdoptedUntil.Add(d)
+	}
+	for _, t := range s.entra.Tokens {
+		if t.Expires.After(now) {
+			t.Expires = t.Expires.Add(d)
+		}
+	}
+}
