@@ -83,9 +83,9 @@ var (
 	// other commands in a temporary directory.
 	inClone = regexp.MustCompile(`^(make|\.ci/\S+|go -C) |^go (\S+ )+\./`)
 	// stopCommand matches the last line that privatelinksim -background prints.
-	stopCommand = regexp.MustCompile(`To stop the server, run: (kill \d+)\n$`)
+	stopCommand = regexp.MustCompile(`To stop the server, run: (.+)\n$`)
 	// savedAs matches the first line of a block that the reader is told to save.
-	savedAs = regexp.MustCompile(`^# (\w+\.(?:yaml|py))\n`)
+	savedAs = regexp.MustCompile(`^(?:#|//) ([\w.]+\.(?:yaml|py|mjs))\n`)
 )
 
 // command is a shell command of the manual.
@@ -291,15 +291,22 @@ func (s *session) run(t *testing.T, c command) {
 			t.Run("pytest", func(t *testing.T) { t.Skipf("%s: %v", line, err) })
 			return
 		}
+	case strings.Contains(line, "node --test"):
+		if err := s.shell(t.Context(), "node --test-concurrency=1 --version").Run(); err != nil {
+			t.Run("node", func(t *testing.T) { t.Skipf("%s: %v", line, err) })
+			return
+		}
+		// More copies of the test run in parallel workers. They fail if they share a server.
+		line = "for n in 2 3 4; do cp connect.test.mjs connect$n.test.mjs || exit; done; " + line
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute) // go commands may have to compile dependencies
 	defer cancel()
 	process := s.shell(ctx, line)
 	out, err := process.CombinedOutput()
 	t.Logf("%s\n%s", c.text, out)
-	if stop := stopCommand.FindSubmatch(out); stop != nil {
+	if stop := stopCommand.FindSubmatch(out); stop != nil && !strings.Contains(line, " -stop") {
 		t.Cleanup(func() {
-			if err := exec.Command("sh", "-c", string(stop[1])).Run(); err != nil {
+			if err := s.shell(context.Background(), string(stop[1])).Run(); err != nil {
 				t.Errorf("%s: the server exited early: %v", c.text, err)
 			}
 		})
