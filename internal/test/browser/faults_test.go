@@ -111,3 +111,13 @@ func TestActiveFaultsAreVisibleFromEveryView(t *testing.T) {
 	b.sees("Applies to the next 2 requests: GET.")
 	b.quiet()
 }
+
+func TestCustomFaultThatCannotMatch(t *testing.T) {
+	t.Parallel()
+	b := open(t, newWorld(t, nil).page("#/faults"))
+	b.sees("Custom fault")
+	b.fill(".panel [placeholder=any]", "^privateEndpoints/.*$")
+	b.click("Add fault")
+	b.until(`document.querySelector('.message.bad').innerText.includes('^privateEndpoints/.*$')`)
+	b.quiet()
+}

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -115,14 +116,15 @@ func TestFailuresAreTold(t *testing.T) {
 func TestTimelineShowsTheAddedState(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
+	labels := map[simulator.EndpointState]string{simulator.EndpointStateGone: "Deleted in Azure", simulator.EndpointStateWrongAddress: "Wrong address"}
 	want := map[string]string{}
 	for _, state := range simulator.PossibleEndpointStates() {
 		name := strings.ToLower(string(state))
 		_, err := w.sim.AddEndpoint(simulator.Endpoint{Name: name, SubnetID: w.subnet, State: state})
 		w.must(err)
 		w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"api-%s","subnetId":%q,"state":%q}`, name, w.subnet, state))
-		want[name] = string(state)
-		want["api-"+name] = string(state)
+		want[name] = cmp.Or(labels[state], string(state))
+		want["api-"+name] = want[name]
 	}
 	b := open(t, w.page("#/timeline"))
 	b.sees("api-deleting")

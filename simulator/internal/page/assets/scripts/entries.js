@@ -22,6 +22,9 @@ export const callerName = (caller = '') => callers[caller] ?? caller;
 /** @param {string | undefined} caller */
 const iconOf = (caller = '') => caller === 'page' ? 'page' : caller === 'Terraform' ? 'layers' : /CLI|Power|curl|tidbprivatelink/.test(caller) ? 'cli' : 'code';
 
+/** brokenStates are the results that are shown in red. */
+export const brokenStates = ['Rejected', 'Disconnected', 'Failed', 'Wrong address', 'Deleted in Azure'];
+
 /** past has the past tense of the verbs that did cannot derive. */
 const past = /** @type {Record<string, string>} */ ({ read: 'read', 'sign in': 'signed in', verify: 'verified' });
 /** @param {string} verb */
@@ -93,13 +96,17 @@ function effectOf(e) {
     texts = { DISCOVERED: 'discovered it', ACTIVE: 'activated it', FAILED: 'failed to accept it', deleted: 'removed it' };
     if (e.Command) texts = { ...texts, PENDING: 'started to accept it', DELETING: 'started to remove it' };
     const r = find(id);
-    if (r?.word === 'Wrong address' && nameOf(e.Resource) === r.here?.id) texts.ACTIVE = `activated it with the wrong IP address, ${r.here.privateIpAddress || 'none'}`;
+    if (r?.word === 'Wrong address' && nameOf(e.Resource) === r.here?.id && to === 'ACTIVE') {
+      texts.ACTIVE = `activated it with the wrong IP address, ${r.here.privateIpAddress || 'none'}`;
+      effect.word = r.word;
+    }
   } else if (/privateLinkServiceConnections\//i.test(e.Resource)) {
     texts = { Approved: 'approved the connection', Rejected: 'marked the connection as rejected', Disconnected: 'marked the connection as disconnected' };
   } else if (id) {
     const r = find(id), address = at >= Date.parse(r?.created || '') && r?.address; // an earlier endpoint may have had another
     texts = { Succeeded: 'provisioned it' + (address ? ` at ${address}` : ''), Failed: 'failed to provision it', deleted: 'deleted it' };
     if (to === 'Succeeded') effect.word = 'Ready';
+    if (e.Command && to === 'deleted') effect.word = 'Deleted in Azure';
     if (e.Command && !e.From && to === 'Updating') {
       texts.Updating = 'started to provision it';
       effect.word = 'Creating';
@@ -171,7 +178,7 @@ export function deeds() {
     }
     if (deed.kind === 'command' && !effect.minor && effect.at === deed.at) {
       deed.result = effect.word;
-      deed.bad = ['Rejected', 'Disconnected', 'Failed'].includes(effect.word);
+      deed.bad = brokenStates.includes(effect.word);
     }
   }
   for (const d of list) d.text = [d.who, d.verb, d.subject, d.tail, d.result, ...d.effects.map((f) => `${f.word} ${nameOf(f.key)}`)].join(' ').toLowerCase();

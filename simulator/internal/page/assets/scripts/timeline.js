@@ -1,7 +1,7 @@
 // The timeline of requests and commands, each with its effects nested below it.
 import { html, useRef, useState } from '../preact-htm.js';
 import { link } from './routing.js';
-import { changes, deeds, failed, folded } from './entries.js';
+import { brokenStates, changes, deeds, failed, folded } from './entries.js';
 import { Bar, useLatest } from './list.js';
 import { Icon } from './components.js';
 import { store, useStore } from './store.js';
@@ -48,4 +48,4 @@ function whyEmpty(at) {
 /** @param {{d: import('./entries.js').Deed, at: import('./routing.js').Address, chosen: boolean}} props */
 const Happened = ({ d, at, chosen }) => html`<tr class=${chosen ? 'chosen' : undefined}><td class="soft">${clockTime(d.at)}</td><td class="who"><${Icon} name=${d.icon}/><span>${d.who}</span></td>
     <td class="name"><a href=${link('timeline', [String(d.number)], at)} aria-current=${chosen ? 'true' : undefined}><${Sentence} d=${d} who=${false}/></a></td><td class="to ${d.bad && !d.challenge ? 'bad' : 'soft'}">${d.result}</td></tr>
-  ${d.effects.filter((f) => !f.minor && f.at > d.at).map((f) => html`<tr class="fx" key=${f.number}><td>+${span(f.at - d.at, true)}</td><td>${f.who}</td><td class="cut">${f.what}</td><td class=${f.word === 'Active' ? 'good' : f.word === 'Failed' ? 'bad' : undefined}>${f.word}</td></tr>`)}`;
+  ${d.effects.filter((f) => !f.minor && f.at > d.at).map((f) => html`<tr class="fx" key=${f.number}><td>+${span(f.at - d.at, true)}</td><td>${f.who}</td><td class="cut">${f.what}</td><td class=${f.word === 'Active' ? 'good' : brokenStates.includes(f.word) ? 'bad' : undefined}>${f.word}</td></tr>`)}`;
