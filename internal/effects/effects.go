@@ -26,6 +26,8 @@ const (
 
 // Endpoint is what the calls have done to one endpoint.
 type Endpoint struct {
+	// ChangeTried means that a call attempted a change of any kind.
+	ChangeTried bool
 	// CreationTried means that a creation or repair was sent, even if Azure rejected it.
 	CreationTried bool
 	// Created and Registered mean that a cloud accepted the step, and that no deletion followed.

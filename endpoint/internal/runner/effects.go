@@ -14,6 +14,7 @@ import (
 // noteEffect records an attempt at a change, and whether a cloud has accepted it.
 func (r *Run) noteEffect(action model.Action, accepted bool) {
 	r.effects.Note(r.endpoint.ID, func(o *effects.Endpoint) {
+		o.ChangeTried = true
 		switch action {
 		case model.ActionAccept:
 			o.Registered = accepted

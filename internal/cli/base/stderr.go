@@ -17,10 +17,13 @@ import (
 // Warn prints a warning. Unlike a hint, it is printed in every output format and with --quiet.
 func (a *App) Warn(text string) { a.logLine("warning", "Warning: ", text) }
 
+// Note prints a message that is not a problem, in every output format and with --quiet.
+func (a *App) Note(text string) { a.logLine("note", "Note: ", text) }
+
 // noteSimulated reports, once, that the command does not use the real clouds.
 func (a *App) noteSimulated() {
 	if a.Started { // not during completion
-		a.simulated.Do(func() { a.logLine("note", "Note: ", "this run is simulated. No real resources are read or changed.") })
+		a.simulated.Do(func() { a.Note("this run is simulated. No real resources are read or changed.") })
 	}
 }
 

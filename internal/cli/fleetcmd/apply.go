@@ -1,6 +1,7 @@
 package fleetcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,7 +78,9 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		rows = append(rows, []string{item.Spec.EndpointID.Name, status, item.Endpoint.PrivateIPAddress, ""})
 	}
 	distinguishNames(d.Tabulate(rows).Rows[1:], items)
-	if err = errorOf(ctx, items); err != nil && ctx.Err() == nil && !c.app.Quiet {
+	c.logResult(d, items)
+	err = errorOf(ctx, items)
+	if err != nil && ctx.Err() == nil && !c.app.Quiet {
 		verb := "connect"
 		if c.Adopt || c.AdoptFrom != "" {
 			verb = "connect or adopt"
@@ -86,6 +89,26 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		err = &problem.ReportedError{Text: strings.Join(summary, ", and "), Err: err}
 	}
 	return d, err
+}
+
+// logResult reports on stderr what has changed. It follows a table, which could push it off the screen.
+func (c *command) logResult(d *output.Document, items []fleetrun.Item) {
+	switch {
+	case c.app.Quiet, len(items) == 0:
+	case c.app.Output == output.FormatTable:
+		d.Next = c.shortened(fleetrun.Log(items), items)
+	default:
+		c.session.Progress.Above(fleetrun.Log(items))
+	}
+}
+
+// shortened replaces resource IDs with names on a terminal.
+func (c *command) shortened(text string, items []fleetrun.Item) string {
+	if c.app.Width == 0 || c.app.Wide {
+		return text
+	}
+	short := output.ShortNames(idsOf(items))
+	return output.ResourceIDs.ReplaceAllStringFunc(text, func(id string) string { return cmp.Or(short[id], id) })
 }
 
 func failedTo(verb string, items []fleetrun.Item) []string {
@@ -107,6 +130,9 @@ func (c *command) progress() fleetrun.Progress {
 	return fleetrun.Progress{
 		Begin: display.Count, End: display.Total, Broken: report,
 		Waiting: func(reason string) { display.Print("confirm", reason) },
+		Finishing: func(deletions, maxMinutes int) {
+			c.app.Note(fmt.Sprintf("finishing %s in progress, for up to %d minutes; press Ctrl-C to stop at once", problem.Counted(deletions, "deletion"), maxMinutes))
+		},
 		Done: func(item fleetrun.Item) {
 			display.Counted(item.Err == nil)
 			report(item)

@@ -16,7 +16,8 @@ type resultView struct {
 
 type entryView struct {
 	views.Endpoint
-	Owner string `json:"owner"`
+	Change fleetrun.Change `json:"change"`
+	Owner  string          `json:"owner"`
 	problem.View
 }
 
@@ -37,19 +38,20 @@ type entryPlanView struct {
 }
 
 type deletionView struct {
-	ID               string   `json:"id"`
-	Cluster          string   `json:"cluster"`
-	SubnetID         string   `json:"subnetId"`
-	PrivateIPAddress string   `json:"privateIpAddress"`
-	Deleted          bool     `json:"deleted"` // always false with --dry-run
-	Warnings         []string `json:"warnings,omitempty"`
+	ID               string          `json:"id"`
+	Cluster          string          `json:"cluster"`
+	SubnetID         string          `json:"subnetId"`
+	PrivateIPAddress string          `json:"privateIpAddress"`
+	Change           fleetrun.Change `json:"change"`
+	Deleted          bool            `json:"deleted"` // always false with --dry-run
+	Warnings         []string        `json:"warnings,omitempty"`
 	problem.View
 }
 
 func (c *command) viewResult(entries, deletions []fleetrun.Item) resultView {
 	view := resultView{Endpoints: []entryView{}, Deletions: c.viewDeletions(deletions), Warnings: c.warnings()}
 	for _, item := range entries {
-		view.Endpoints = append(view.Endpoints, entryView{viewEndpoint(item), item.Owner, c.viewError(item)})
+		view.Endpoints = append(view.Endpoints, entryView{viewEndpoint(item), item.Change(), item.Owner, c.viewError(item)})
 	}
 	return view
 }
@@ -72,7 +74,7 @@ func (c *command) viewDeletions(items []fleetrun.Item) []deletionView {
 	for _, item := range items {
 		all = append(all, deletionView{
 			ID: item.Spec.EndpointID.String(), Cluster: item.Spec.NodeGroup.Cluster, SubnetID: item.Spec.SubnetID.String(), PrivateIPAddress: item.Endpoint.PrivateIPAddress,
-			Deleted: !c.dryRun && item.Err == nil, Warnings: item.Warnings, View: c.session.Words.Failure(item.Err),
+			Change: item.Change(), Deleted: !c.dryRun && item.Err == nil, Warnings: item.Warnings, View: c.session.Words.Failure(item.Err),
 		})
 	}
 	return all

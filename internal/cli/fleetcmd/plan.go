@@ -96,8 +96,7 @@ func (c *command) screen(ctx context.Context, cluster string, summary fleetrun.S
 		distinguishNames(rows[1:], items)
 		table += output.Fitted(rows, width, colors)
 	}
-	short := output.ShortNames(idsOf(items))
-	review := output.Brief(output.ResourceIDs.ReplaceAllStringFunc(c.review(ctx, summary, items), func(id string) string { return cmp.Or(short[id], id) }), width)
+	review := output.Brief(c.shortened(c.review(ctx, summary, items), items), width)
 	if colors {
 		review = destructive.ReplaceAllString(review, "\x1b[1;31m$0\x1b[0m")
 	}

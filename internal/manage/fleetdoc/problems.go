@@ -110,8 +110,9 @@ func (p *Problems) Add(at Location, err error) (isNew bool) {
 	return isNew
 }
 
-// entryDetails matches what differs between two reports of one mistake: positions and rejected values.
-var entryDetails = regexp.MustCompile(`(line|entry|spec) \d+|but is ".*"$`)
+// entryDetails matches what differs between two reports of one mistake: positions, rejected values, and
+// the ID, host name and IP address of a registration.
+var entryDetails = regexp.MustCompile(`(line|entry|spec) \d+|but is ".*"$|(its registration |privateEndpointConnections/)\S+|\S+ points to \S+`)
 
 // kindOf returns the message of an error without the parts that are specific to one entry.
 func kindOf(err error, name string) string {

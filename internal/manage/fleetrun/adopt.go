@@ -1,6 +1,7 @@
 package fleetrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -126,6 +127,7 @@ func (r *Run) confirmAdoption(ctx context.Context, progress Progress, items []*I
 func (r *Run) finishAdoption(ctx context.Context, progress Progress, item *Item) {
 	if item.NotAdopted = item.Err != nil; item.Err == nil {
 		item.Owner = r.file.Name
+		item.applied = cmp.Or(item.applied, ChangeUpdate)
 	}
 	progress.done(ctx, *item)
 }

@@ -17,12 +17,14 @@ type Progress struct {
 	// Begin and End enclose the connecting, adopting or deleting of total endpoints. goal describes a success.
 	Begin func(total int, goal string)
 	End   func()
-	// Done receives each result, unless the context has ended.
+	// Done receives each result. After the context has ended, it receives only finished deletions.
 	Done func(Item)
 	// Broken receives each entry that was connected, but failed the check before the deletions.
 	Broken func(Item)
 	// Waiting explains a wait.
 	Waiting func(reason string)
+	// Finishing reports that the context has ended, and that the run is finishing the deletions in progress.
+	Finishing func(deletions, maxMinutes int)
 }
 
 func notify[T any](receiver func(T), value T) {
@@ -97,7 +99,9 @@ func (r *Run) connect(ctx context.Context, progress Progress) []Item {
 			e := result.Endpoint.Snapshot() // its target has been checked
 			item.observe(endpoint.ServiceSnapshot{NodeGroup: item.Spec.NodeGroup, ResourceID: e.ServiceID}, e)
 		}
-		if did := record.Of(item.Spec.EndpointID); did.FormerOwner.Fleet != "" {
+		did := record.Of(item.Spec.EndpointID)
+		item.applied = changeOf(did)
+		if did.FormerOwner.Fleet != "" {
 			item.Owner = did.FormerOwner.Fleet
 		} else if did.Created {
 			item.Owner = cmp.Or(item.Owner, ownertag.Value(item.Spec.Tags, ownertag.Fleet))

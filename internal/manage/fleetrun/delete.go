@@ -143,6 +143,7 @@ func (r *Run) delete(ctx context.Context, progress Progress, allowed func(checkT
 	}
 	defer progress.end()
 	ctx, record := effects.NewContext(ctx)
+	r.fleet.Finishing = progress.Finishing
 	var unfinished []string
 	for i, err := range r.fleet.Delete(ctx, r.deletions.Targets, guard) {
 		spec := items[i].Spec
@@ -157,7 +158,9 @@ func (r *Run) delete(ctx context.Context, progress Progress, allowed func(checkT
 			unfinished = append(unfinished, spec.EndpointID.Name)
 		}
 		items[i].Err = err
-		progress.done(ctx, items[i])
+		if err == nil || ctx.Err() == nil { // a deletion can succeed in the grace period
+			notify(progress.Done, items[i])
+		}
 	}
 	r.warnOfHiddenErrors(ctx, items)
 	r.warnOf(unfinished, "reported as not deleted, but a cloud may have accepted the deletion, so database connections may already be lost; if another run leaves such an endpoint in Azure, use {Client.Disconnect}")

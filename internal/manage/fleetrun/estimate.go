@@ -9,8 +9,11 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
-// changesPerMinute is what TiDB Cloud's limit of 100 requests per minute allows, including the shared reads.
-const changesPerMinute = 80
+// These rates are what TiDB Cloud's limit of 100 requests per minute allows, including the shared reads.
+const (
+	creationsPerMinute = 80
+	deletionsPerMinute = 70
+)
 
 // estimate returns about how many minutes the creations and deletions take, and how many there are. A new
 // endpoint becomes Active after about 5 minutes (documented), and a deletion takes about a minute.
@@ -20,10 +23,12 @@ func (r *Run) estimate() (minutes, changes int) {
 			minutes, changes = 5, changes+1
 		}
 	}
+	minutes += changes / creationsPerMinute
 	if n := r.deletions.Deletions(); n > 0 {
-		minutes, changes = minutes+1, changes+n
+		minutes += 1 + n/deletionsPerMinute
+		changes += n
 	}
-	return minutes + changes/changesPerMinute, changes
+	return minutes, changes
 }
 
 // CheckTimeout returns warnings if the context's deadline is too close for the run to finish, or to delete safely.

@@ -35,6 +35,8 @@ type Options struct {
 	Defaults locate.Defaults
 	// Organization resolves cluster names. The default is a new one.
 	Organization *inventory.Organization
+	// Abort is passed to [prune.Fleet].
+	Abort <-chan struct{}
 }
 
 // Deletes reports whether the run looks for endpoints to delete.
@@ -106,7 +108,7 @@ func New(ctx context.Context, client *endpoint.Client, file *fleetdoc.File, o Op
 		return nil, err
 	}
 	r := &Run{
-		client: client, file: file, options: o, started: time.Now(), fleet: prune.Fleet{Name: file.Name, Client: client, Concurrency: o.Concurrency},
+		client: client, file: file, options: o, started: time.Now(), fleet: prune.Fleet{Name: file.Name, Client: client, Concurrency: o.Concurrency, Abort: o.Abort},
 		namedElsewhere: map[string]bool{}, lostClusters: map[string]tidbcloud.ClusterState{},
 	}
 	if o.Organization == nil {
@@ -157,6 +159,7 @@ type Item struct {
 	Err        error
 
 	deletion bool
+	applied  Change // what Apply did to an entry, or "" if it did nothing
 }
 
 // entries returns an item for each member.

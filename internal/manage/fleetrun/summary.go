@@ -1,6 +1,7 @@
 package fleetrun
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,7 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
-// Change classifies the plan of an item. Its values appear in the CLI's JSON output.
+// Change classifies the plan or the result of an item. Its values appear in the CLI's JSON output.
 type Change string
 
 // Package fleetfile documents the changes.
@@ -26,7 +27,7 @@ const (
 	ChangeError   Change = "error"
 )
 
-// Change classifies the item's plan.
+// Change classifies the item's plan or result.
 func (item *Item) Change() Change {
 	switch {
 	case item.Err != nil:
@@ -40,7 +41,7 @@ func (item *Item) Change() Change {
 	case len(item.Actions) > 0:
 		return ChangeUpdate
 	}
-	return ChangeNone
+	return cmp.Or(item.applied, ChangeNone)
 }
 
 // TagChange is a planned change to a tag of an existing endpoint.
