@@ -139,6 +139,21 @@ func (a additionalInfo) reasons() (reasons []string) {
 	return reasons
 }
 
+// serviceField matches the fields of a policy rule that restrict the service of a private endpoint: its
+// connections as a whole, and their service ID. Microsoft's policy against services in other subscriptions
+// uses both (documented). How a denial shows that policy's count condition is assumed.
+var serviceField = regexp.MustCompile(`(?i)privateLinkServiceConnections(?:\[\*\])?$|privateLinkServiceId`)
+
+// restrictsService reports whether the policy denies the request because of the service that it connects to.
+func (a additionalInfo) restrictsService() bool {
+	return slices.ContainsFunc(a.Info.EvaluationDetails.EvaluatedExpressions, func(c policyCondition) bool {
+		return serviceField.MatchString(c.Path) || serviceField.MatchString(c.Expression)
+	})
+}
+
+const remedyServicePolicy = "the policy restricts the services that a private endpoint can connect to, and the endpoint service is always in TiDB Cloud's subscription. " +
+	"Ask your Azure Policy administrator for an exemption from this policy assignment for the endpoint's resource group"
+
 func remedyForPolicy(body errorBody) failure.Advice {
 	const exemption = ", or ask your Azure Policy administrator for an exemption"
 	violations := slices.Clone(body.AdditionalInfo)
@@ -146,17 +161,28 @@ func remedyForPolicy(body errorBody) failure.Advice {
 		violations = append(violations, detail.AdditionalInfo...)
 	}
 	var reasons []string
+	restricted := false
 	for _, violation := range violations {
+		if violation.restrictsService() {
+			restricted = true
+			continue
+		}
 		for _, reason := range violation.reasons() {
 			if len(reasons) < maxPolicyReasons && !slices.Contains(reasons, reason) {
 				reasons = append(reasons, reason)
 			}
 		}
 	}
-	if len(reasons) == 0 {
-		return "change the request to comply with the policy (for example, add the required tags)" + exemption
+	correction := " policy denies the request because " + fromResponse(strings.Join(reasons, " and ")) + ". Correct the request" + exemption
+	switch {
+	case restricted && len(reasons) > 0:
+		return remedyServicePolicy + ". Another" + correction
+	case restricted:
+		return remedyServicePolicy
+	case len(reasons) > 0:
+		return "the" + correction
 	}
-	return "the policy denies the request because " + fromResponse(strings.Join(reasons, " and ")) + ". Correct the request" + exemption
+	return "change the request to comply with the policy (for example, add the required tags)" + exemption
 }
 
 // fromResponse makes text from a response safe to use in a remedy.

@@ -77,3 +77,30 @@ func TestRemedyForAPolicyDenial(t *testing.T) {
 		}
 	}
 }
+
+func TestRemedyForAPolicyAboutTheService(t *testing.T) {
+	t.Parallel()
+	violation := func(key, field string) string {
+		return fmt.Sprintf(`{"info":{"evaluationDetails":{"evaluatedExpressions":[{"path":"type"},{%q:%q}]}}}`, key, field)
+	}
+	const (
+		connections = "properties.manualPrivateLinkServiceConnections[*]"
+		alias       = "Microsoft.Network/privateEndpoints/manualprivateLinkServiceConnections[*]"
+		exempt      = "the policy restricts the services that a private endpoint can connect to, and the endpoint service is always in TiDB Cloud's subscription. " +
+			"Ask your Azure Policy administrator for an exemption from this policy assignment for the endpoint's resource group"
+		correct = " is not compliant. Correct the request, or ask your Azure Policy administrator for an exemption"
+	)
+	for _, test := range []struct{ info, want string }{
+		{violation("path", connections), exempt},
+		{violation("expression", alias), exempt},
+		{violation("path", connections+".properties.privateLinkServiceId"), exempt},
+		{violation("expression", "[split(first(field('"+alias+".privateLinkServiceId')), '/')[2]]"), exempt},
+		{violation("path", "tags.team") + "," + violation("path", connections), exempt + ". Another policy denies the request because the tag team" + correct},
+		{violation("path", connections+".requestMessage"), "the policy denies the request because the field " + connections + ".requestMessage" + correct},
+	} {
+		body := `{"error":{"code":"RequestDisallowedByPolicy","message":"m","additionalInfo":[` + test.info + `]}}`
+		if got := remedyOfDenial(t, http.MethodPut, body); got != test.want {
+			t.Errorf("%s:\n got %s\nwant %s", test.info, got, test.want)
+		}
+	}
+}
