@@ -15,9 +15,11 @@ type ListPrivateEndpointsOptions struct {
 	// ResourceGroupName narrows the list to one resource group; "" lists the whole
 	// subscription.
 	ResourceGroupName string
-	// IncludePrivateIPAddresses also lists the network interfaces of the same scope, which contain the
-	// IP addresses. If that list fails or omits an interface, the endpoint's address can stay empty,
-	// and [Client.GetPrivateEndpoint] returns the address or the cause.
+	// IncludePrivateIPAddresses also reads the network interfaces, which contain the IP addresses. It lists
+	// those of the same scope, and changes to reads by ID if most of them are unrelated. If a request fails
+	// or the list omits an interface, the endpoint's address can stay empty, and [Client.GetPrivateEndpoint]
+	// returns the address or the cause. If you need only some of the addresses, use
+	// [Client.GetPrivateIPAddresses] instead.
 	IncludePrivateIPAddresses bool
 }
 
@@ -56,7 +58,7 @@ type listing struct {
 	client              *Client
 	subscription, group string
 	withAddresses       bool
-	addresses           map[string]string // by network interface ID in lowercase; nil until listed
+	addresses           *pageAddresses // nil before the first page
 
 	pager   modelPager // nil before the first page
 	walk    pages.Walk
@@ -70,11 +72,14 @@ type modelPager interface {
 	next(context.Context) ([]PrivateEndpoint, string, error)
 }
 
-func (l *listing) resource() string {
-	if l.group == "" {
-		return "/subscriptions/" + l.subscription
+func (l *listing) resource() string { return scopeID(l.subscription, l.group) }
+
+// scopeID returns the resource ID of a resource group, or of the subscription for "".
+func scopeID(subscription, group string) string {
+	if group == "" {
+		return "/subscriptions/" + subscription
 	}
-	return "/subscriptions/" + l.subscription + "/resourceGroups/" + l.group
+	return "/subscriptions/" + subscription + "/resourceGroups/" + group
 }
 
 // holds returns an error for an endpoint of another subscription or resource group.
@@ -108,6 +113,9 @@ func (l *listing) begin() error {
 	if err != nil {
 		return err
 	}
+	if l.withAddresses {
+		l.addresses = &pageAddresses{client: l.client, next: listInterfaces(l.client, l.subscription, l.group), listed: map[string]string{}}
+	}
 	if l.group != "" {
 		l.pager = groupPager{clients.endpoints.NewListPager(l.group, nil)}
 	} else {
@@ -133,7 +141,8 @@ func (l *listing) next(ctx context.Context) ([]PrivateEndpoint, error) {
 		return nil, l.endless
 	}
 	if l.withAddresses {
-		err = l.addAddresses(ctx, found)
+		l.addresses.add(ctx, found)
+		err = ctx.Err()
 	}
 	return found, err
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/crowd"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -80,5 +81,25 @@ func TestAddressesAreMatchedAcrossPages(t *testing.T) {
 	}
 	if want := []string{"10.0.0.5", "10.0.0.4", ""}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPagerReadsAddressesByIDInACrowdedSubscription(t *testing.T) {
+	t.Parallel()
+	sim := simulator.ForTest(t, nil)
+	sim.AddCluster(simulator.Cluster{})
+	if _, err := sim.AddEndpoint(simulator.Endpoint{Name: "orders", SubnetID: sim.AddVirtualNetwork(simulator.VirtualNetwork{})}); err != nil {
+		t.Fatal(err)
+	}
+	transport := &crowd.Transport{Inner: sim, Type: "networkInterfaces", Group: "machines", Size: 30000}
+	var options privatelink.ClientOptions
+	options.Transport = transport
+	client, err := privatelink.NewClient(sim.Credential(), &options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := walk(t, client.NewListPrivateEndpointsPager(sim.Account().SubscriptionID, &privatelink.ListPrivateEndpointsOptions{IncludePrivateIPAddresses: true}))
+	if err != nil || len(found) != 1 || found[0].PrivateIPAddress != "10.0.0.4" || transport.Requests.Load() != 3 {
+		t.Errorf("got %+v and %v in %d requests, want the address 10.0.0.4 in 3", found, err, transport.Requests.Load())
 	}
 }

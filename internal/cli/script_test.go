@@ -19,6 +19,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/crowd"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -75,6 +76,8 @@ type script struct {
 	sim  *simulator.Simulator
 	dir  string
 	jobs []chan string // the output of background steps
+
+	front *crowd.Transport // nil for a subscription without unrelated resources
 
 	mu        sync.Mutex
 	env       map[string]string
@@ -202,6 +205,9 @@ func (s *script) Do(req *http.Request) (*http.Response, error) {
 	s.locked(func() { hooks = s.hooks })
 	for _, hook := range hooks {
 		hook(req)
+	}
+	if s.front != nil {
+		return s.front.Do(req)
 	}
 	return s.sim.Do(req)
 }

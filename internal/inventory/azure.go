@@ -3,12 +3,15 @@ package inventory
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"math"
 	"net/http"
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/pages"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -16,6 +19,7 @@ import (
 // Azure is the part of [privatelink.Client] that this package uses.
 type Azure interface {
 	GetPrivateEndpoint(ctx context.Context, id privatelink.PrivateEndpointID, options *privatelink.GetPrivateEndpointOptions) (privatelink.PrivateEndpoint, error)
+	GetPrivateIPAddresses(ctx context.Context, endpoints []privatelink.PrivateEndpoint, options *privatelink.GetPrivateIPAddressesOptions) ([]string, error)
 	NewListPrivateEndpointsPager(subscription string, options *privatelink.ListPrivateEndpointsOptions) *runtime.Pager[privatelink.ListPrivateEndpointsResponse]
 }
 
@@ -51,27 +55,50 @@ func Get(ctx context.Context, azure Azure, id privatelink.PrivateEndpointID) (In
 // List lists the private endpoints in a scope, most of them without an IP address. Azure can omit the
 // endpoints that the credential may not read.
 func List(ctx context.Context, azure Azure, scope Scope) ([]Instance, error) {
-	return list(ctx, azure, scope, WithoutAddresses)
+	return list(ctx, azure, scope, math.MaxInt)
 }
 
-func list(ctx context.Context, azure Azure, scope Scope, detail Detail) ([]Instance, error) {
-	type page = privatelink.ListPrivateEndpointsResponse
-	options := &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: scope.ResourceGroup, IncludePrivateIPAddresses: detail == WithAddresses}
-	var response *http.Response // of the latest page
-	instances := func(p page) (all []Instance) {
-		guidOf := map[string]string{}
-		for _, e := range decodeGUIDs(response).Value {
-			guidOf[strings.ToLower(e.ID)] = e.Properties.ResourceGUID
-		}
-		for _, e := range p.PrivateEndpoints {
-			all = append(all, Instance{e, guidOf[Key(e.ID)]})
-		}
-		return all
-	}
-	return pages.All(policy.WithCaptureResponse(ctx, &response),
-		func() *runtime.Pager[page] { return azure.NewListPrivateEndpointsPager(scope.SubscriptionID, options) },
-		instances,
+// ErrCrowded means that [ListFor] has abandoned a list. Read a smaller scope, or read by ID.
+var ErrCrowded = errors.New("the list contains too many unrelated private endpoints")
+
+// ListFor is like [List], for a caller that needs only n of the endpoints. It returns [ErrCrowded] if the
+// list costs more than reading those endpoints by ID.
+func ListFor(ctx context.Context, azure Azure, scope Scope, n int) ([]Instance, error) {
+	return list(ctx, azure, scope, n*(1+bulk.EntriesPerRequest))
+}
+
+func list(ctx context.Context, azure Azure, scope Scope, limit int) ([]Instance, error) {
+	return pages.All(ctx,
+		func() *runtime.Pager[[]Instance] { return newPager(azure, scope, limit) },
+		func(page []Instance) []Instance { return page },
 		func(e Instance) string { return Key(e.ID) })
+}
+
+// newPager returns a pager that fails with ErrCrowded instead of requesting a page after limit endpoints.
+func newPager(azure Azure, scope Scope, limit int) *runtime.Pager[[]Instance] {
+	pager := azure.NewListPrivateEndpointsPager(scope.SubscriptionID, &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: scope.ResourceGroup})
+	return runtime.NewPager(runtime.PagingHandler[[]Instance]{
+		More: func([]Instance) bool { return pager.More() },
+		Fetcher: func(ctx context.Context, _ *[]Instance) (instances []Instance, _ error) {
+			if limit <= 0 {
+				return nil, ErrCrowded
+			}
+			var response *http.Response
+			page, err := pager.NextPage(policy.WithCaptureResponse(ctx, &response))
+			if err != nil {
+				return nil, err
+			}
+			guidOf := map[string]string{}
+			for _, e := range decodeGUIDs(response).Value {
+				guidOf[strings.ToLower(e.ID)] = e.Properties.ResourceGUID
+			}
+			for _, e := range page.PrivateEndpoints {
+				instances = append(instances, Instance{e, guidOf[Key(e.ID)]})
+			}
+			limit -= len(instances)
+			return instances, nil
+		},
+	})
 }
 
 // guids is the part of a private endpoint, or of a page of endpoints, that the Azure SDK's model omits.

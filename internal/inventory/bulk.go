@@ -1,10 +1,14 @@
 package inventory
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"sync"
+	"maps"
+	"math"
+	"slices"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -18,40 +22,50 @@ const (
 	WithAddresses    Detail = true
 )
 
-// A list also returns unrelated resources, so it is used only if it saves enough requests.
-const (
-	minEndpointsToListGroup     = 5
-	minGroupsToListSubscription = 20
-)
-
-// Bulk finds many private endpoints by listing their resource groups or subscriptions. It reads each
-// list once, when it is first needed. It is safe for concurrent use.
+// Bulk finds many private endpoints in the lists of their resource groups or subscriptions, as far as
+// [bulk.Search] finds that cheaper than reads by ID. It searches each subscription once, when it is first
+// needed. It is safe for concurrent use.
 type Bulk struct {
-	azure  Azure
-	detail Detail
-	lists  map[Scope]*sharedList
+	azure         Azure
+	detail        Detail
+	subscriptions map[string]*subscription // by ID in lowercase
 }
 
-type sharedList struct {
+// subscription is the search of one subscription.
+type subscription struct {
+	wanted map[string]string       // resource groups by Key
+	scopes map[string]*listedScope // by resource group, and "" for the subscription
+
 	lock      chan struct{} // unlike a mutex, a channel lets time pass in a synctest bubble
-	read      bool
+	searched  bool
 	endpoints map[string]Instance // by Key
-	err       error
+	err       error               // applies to every endpoint that was not found
 }
 
-// NewBulk chooses the lists for a set of endpoints. It sends no request.
+type listedScope struct {
+	Scope
+	sample privatelink.PrivateEndpointID // an endpoint in the scope
+	err    error                         // of a list, if reads by ID fail too
+}
+
+// NewBulk prepares the search for a set of endpoints. It sends no request.
 func NewBulk(azure Azure, ids []privatelink.PrivateEndpointID, detail Detail) *Bulk {
-	b := &Bulk{azure, detail, map[Scope]*sharedList{}}
-	endpoints, groups := map[Scope]int{}, map[string]int{}
+	b := &Bulk{azure, detail, map[string]*subscription{}}
 	for _, id := range ids {
-		endpoints[ScopeOf(id)]++
-	}
-	for group, n := range endpoints {
-		if n >= minEndpointsToListGroup {
-			b.lists[group] = &sharedList{lock: make(chan struct{}, 1)}
+		if id.Validate() != nil {
+			continue // the read by ID reports it
 		}
-		if groups[group.SubscriptionID]++; groups[group.SubscriptionID] == minGroupsToListSubscription {
-			b.lists[Scope{SubscriptionID: group.SubscriptionID}] = &sharedList{lock: make(chan struct{}, 1)}
+		group := ScopeOf(id)
+		s := b.subscriptions[group.SubscriptionID]
+		if s == nil {
+			s = &subscription{wanted: map[string]string{}, scopes: map[string]*listedScope{}, lock: make(chan struct{}, 1)}
+			b.subscriptions[group.SubscriptionID] = s
+		}
+		s.wanted[Key(id)] = group.ResourceGroup
+		for _, name := range []string{"", group.ResourceGroup} {
+			if s.scopes[name] == nil {
+				s.scopes[name] = &listedScope{Scope: Scope{group.SubscriptionID, name}, sample: id}
+			}
 		}
 	}
 	return b
@@ -61,14 +75,20 @@ func NewBulk(azure Azure, ids []privatelink.PrivateEndpointID, detail Detail) *B
 // cannot prove that an endpoint is missing. An error means that reads by ID fail too.
 func (b *Bulk) Find(ctx context.Context, id privatelink.PrivateEndpointID) (_ Instance, found bool, _ error) {
 	group := ScopeOf(id)
-	for _, scope := range []Scope{{SubscriptionID: group.SubscriptionID}, group} {
-		if endpoints, err := b.list(ctx, scope, id); err != nil {
-			return Instance{}, false, err
-		} else if e := endpoints[Key(id)]; b.complete(e) {
-			return e, true, nil
-		}
+	s := b.subscriptions[group.SubscriptionID]
+	if s == nil || s.scopes[group.ResourceGroup] == nil {
+		return Instance{}, false, nil
 	}
-	return Instance{}, false, nil
+	s.lock <- struct{}{}
+	defer func() { <-s.lock }()
+	if !s.searched {
+		s.searched = true
+		s.endpoints, s.err = b.search(ctx, s)
+	}
+	if e := s.endpoints[Key(id)]; b.complete(e) {
+		return e, true, nil
+	}
+	return Instance{}, false, cmp.Or(s.scopes[group.ResourceGroup].err, s.err)
 }
 
 // complete reports whether a list entry has everything that a read by ID would return.
@@ -82,29 +102,59 @@ func Identifiable(e privatelink.PrivateEndpoint) bool {
 	return e.SubnetID != privatelink.SubnetID{} && e.NetworkInterfaceID != "" && len(e.Connections) > 0
 }
 
-// list returns the endpoints of a scope, or nil if it is not listed. sample is an endpoint in the scope.
-func (b *Bulk) list(ctx context.Context, scope Scope, sample privatelink.PrivateEndpointID) (map[string]Instance, error) {
-	l := b.lists[scope]
-	if l == nil {
-		return nil, nil
+func (b *Bulk) search(ctx context.Context, s *subscription) (map[string]Instance, error) {
+	found, err := bulk.Search[Instance]{
+		Wanted: s.wanted,
+		Key:    func(e Instance) string { return Key(e.ID) },
+		Open:   func(group string) bulk.List[Instance] { return b.open(s.scopes[group]) },
+	}.Run(ctx)
+	if err != nil || b.detail == WithoutAddresses {
+		return found, err
 	}
-	l.lock <- struct{}{}
-	defer func() { <-l.lock }()
-	if l.read {
-		return l.endpoints, l.err
-	}
-	all, err := list(ctx, b.azure, scope, b.detail)
-	l.read, l.endpoints = true, make(map[string]Instance, len(all))
-	for _, e := range all {
-		l.endpoints[Key(e.ID)] = e
-	}
-	// During an outage, thousands of reads by ID would each exhaust their retries.
-	if affectsAll(err) {
-		if _, byID := Get(ctx, b.azure, sample); affectsAll(byID) {
-			l.err = err
+	return found, b.addAddresses(ctx, found)
+}
+
+// open starts the list of a scope. The list returns only the errors that apply to the whole subscription.
+func (b *Bulk) open(scope *listedScope) bulk.List[Instance] {
+	pager := newPager(b.azure, scope.Scope, math.MaxInt)
+	return func(ctx context.Context) ([]Instance, bool, error) {
+		page, err := pager.NextPage(ctx)
+		switch {
+		case err == nil:
+			return page, pager.More(), nil
+		case errors.Is(err, failure.ErrRateLimited):
+			return nil, false, err
+		case affectsAll(err):
+			// During an outage, thousands of reads by ID would each exhaust their retries.
+			if _, byID := Get(ctx, b.azure, scope.sample); affectsAll(byID) {
+				scope.err = err
+			}
 		}
+		if scope.ResourceGroup == "" {
+			return nil, false, scope.err
+		}
+		return nil, false, nil
 	}
-	return l.endpoints, l.err
+}
+
+// addAddresses sets the IP addresses of listed endpoints. It fails only if Azure is throttling requests. After
+// any other failure, the read by ID shows whether an endpoint is affected.
+func (b *Bulk) addAddresses(ctx context.Context, found map[string]Instance) error {
+	keys := slices.Sorted(maps.Keys(found))
+	endpoints := make([]privatelink.PrivateEndpoint, len(keys))
+	for i, key := range keys {
+		endpoints[i] = found[key].PrivateEndpoint
+	}
+	addresses, err := b.azure.GetPrivateIPAddresses(ctx, endpoints, nil)
+	for i, address := range addresses {
+		e := found[keys[i]]
+		e.PrivateIPAddress = address
+		found[keys[i]] = e
+	}
+	if errors.Is(err, failure.ErrRateLimited) {
+		return err
+	}
+	return nil
 }
 
 // affectsAll reports whether err may apply to other resources than the requested one.
@@ -119,24 +169,27 @@ type Result struct {
 	Err error
 }
 
-// concurrency limits the concurrent requests of Read.
-const concurrency = 16
-
 // Read reads private endpoints in bulk, and by ID where a list omits something. The results are in the
 // order of ids. An IP address that the credential may not read is left empty.
 func Read(ctx context.Context, azure Azure, ids []privatelink.PrivateEndpointID, detail Detail) []Result {
-	bulk, results := NewBulk(azure, ids, detail), make([]Result, len(ids))
-	var running sync.WaitGroup
-	slots := make(chan struct{}, concurrency)
-	for i, id := range ids {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			results[i].Instance, results[i].Err = bulk.read(ctx, id)
-		})
-	}
-	running.Wait()
+	b := NewBulk(azure, ids, detail)
+	results := make([]Result, len(ids))
+	Each(ids, func(i int) { results[i].Instance, results[i].Err = b.read(ctx, ids[i]) })
 	return results
+}
+
+// Each calls read concurrently with the index of each endpoint. Every subscription has a separate limit on
+// concurrent calls, so that a throttled subscription does not delay the others.
+func Each(ids []privatelink.PrivateEndpointID, read func(i int)) {
+	bySubscription := map[string][]int{}
+	for i, id := range ids {
+		subscription := ScopeOf(id).SubscriptionID
+		bySubscription[subscription] = append(bySubscription[subscription], i)
+	}
+	indexes := slices.Collect(maps.Values(bySubscription))
+	bulk.Each(len(indexes), func(s int) {
+		bulk.Each(len(indexes[s]), func(k int) { read(indexes[s][k]) })
+	})
 }
 
 func (b *Bulk) read(ctx context.Context, id privatelink.PrivateEndpointID) (Instance, error) {

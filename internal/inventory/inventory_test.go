@@ -39,11 +39,13 @@ func TestRead(t *testing.T) {
 		"few endpoints":            {groups: 1, each: 2, requests: 2*2 + 1},
 		"few groups":               {groups: 2, each: 10, requests: 2*2 + 1},
 		"many groups":              {groups: 25, each: 1, requests: 2 + 1},
-		"subscription list denied": {groups: 20, each: 5, fault: deny("/subscriptions/*/providers/**"), requests: 1 + 20*2 + 1},
+		"subscription list denied": {groups: 20, each: 5, fault: deny("/subscriptions/*/providers/**"), requests: 2 + 20*2 + 1},
 		"group list denied":        {groups: 1, each: 10, fault: deny("privateEndpoints"), requests: 1 + 10*2 + 1},
-		"interface list denied":    {groups: 1, each: 10, fault: deny("networkInterfaces"), requests: 2 + 10*2 + 1},
+		"interface list denied":    {groups: 1, each: 10, fault: deny("networkInterfaces"), requests: 2 + 10 + 1},
 		"interface denied":         {groups: 1, each: 2, fault: deny("networkInterfaces/*"), requests: 2*3 + 1, noAddress: true},
 		"list fails":               {groups: 1, each: 10, fault: simulator.Fault{Path: "privateEndpoints", Status: 503}, requests: 2 + 10*2 + 1},
+		"list throttled":           {groups: 1, each: 10, fault: simulator.Fault{Path: "privateEndpoints", Status: 429}, requests: 1, noAddress: true, err: privatelink.ErrRateLimited},
+		"interface list throttled": {groups: 1, each: 10, fault: simulator.Fault{Path: "networkInterfaces", Status: 429}, requests: 2, noAddress: true, err: privatelink.ErrRateLimited},
 		"outage":                   {groups: 1, each: 10, fault: simulator.Fault{Cloud: "azure", Status: 503}, requests: 2, noAddress: true, err: privatelink.ErrTemporary},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 type AzureReader interface {
 	GetPrivateEndpoint(context.Context, privatelink.PrivateEndpointID, *privatelink.GetPrivateEndpointOptions) (privatelink.PrivateEndpoint, error)
 	GetIPAddressAvailability(context.Context, privatelink.SubnetID, string, *privatelink.GetIPAddressAvailabilityOptions) (bool, error)
+	GetPrivateIPAddresses(context.Context, []privatelink.PrivateEndpoint, *privatelink.GetPrivateIPAddressesOptions) ([]string, error)
 	GetSubnet(context.Context, privatelink.SubnetID, *privatelink.GetSubnetOptions) (privatelink.Subnet, error)
 	ListObstacles(context.Context, privatelink.PrivateEndpointID, *privatelink.ListObstaclesOptions) ([]privatelink.Obstacle, error)
 	NewListPrivateEndpointsPager(subscriptionID string, options *privatelink.ListPrivateEndpointsOptions) *runtime.Pager[privatelink.ListPrivateEndpointsResponse]

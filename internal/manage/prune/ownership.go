@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -75,8 +76,14 @@ func (f Fleet) Members(ctx context.Context, specs []endpoint.Spec) []Member {
 	return members
 }
 
-// manyGroups is the number of resource groups from which one list of their subscription is cheaper.
-const manyGroups = 20
+// addFor adds the endpoints of a scope in which n endpoints are wanted. See [inventory.ListFor].
+func (found endpoints) addFor(ctx context.Context, azure inventory.Azure, scope inventory.Scope, n int) error {
+	all, err := inventory.ListFor(ctx, azure, scope, n)
+	for _, e := range all {
+		found[inventory.Key(e.ID)] = e
+	}
+	return err
+}
 
 // existing returns the endpoint of each spec. Unlike [inventory.Read], it trusts a list that omits an endpoint,
 // because package endpoint reads by ID before it creates one.
@@ -91,7 +98,7 @@ func (f Fleet) existing(ctx context.Context, specs []endpoint.Spec) []inventory.
 		}
 	}
 	for id, n := range groupCount {
-		if found := (endpoints{}); n >= manyGroups && found.addAll(ctx, azure, inventory.Scope{SubscriptionID: id}) == nil {
+		if found := (endpoints{}); n >= bulk.MinGroupsToListSubscription && found.addFor(ctx, azure, inventory.Scope{SubscriptionID: id}, len(specs)) == nil {
 			subscriptions[id] = found
 		}
 	}
@@ -101,14 +108,15 @@ func (f Fleet) existing(ctx context.Context, specs []endpoint.Spec) []inventory.
 		found, listed := subscriptions[groups[k].SubscriptionID]
 		if !listed {
 			found = endpoints{}
-			_, err = rereadIfNotFound(func() (endpoints, error) { return found, found.addAll(ctx, azure, groups[k]) })
+			_, err = rereadIfNotFound(func() (endpoints, error) { return found, found.addFor(ctx, azure, groups[k], len(indexes[groups[k]])) })
 		}
 		for _, i := range indexes[groups[k]] {
 			results[i] = inventory.Result{Instance: found[inventory.Key(specs[i].ID())], Err: err}
 		}
 	})
 	concurrently(len(specs), f.Concurrency, func(i int) {
-		if errors.Is(results[i].Err, privatelink.ErrPermission) { // the role may cover only single endpoints
+		denied := errors.Is(results[i].Err, privatelink.ErrPermission) // the role may cover only single endpoints
+		if denied || errors.Is(results[i].Err, inventory.ErrCrowded) {
 			results[i].Instance, results[i].Err = inventory.Get(ctx, azure, specs[i].ID())
 		}
 	})
