@@ -3,7 +3,7 @@ package privatelink
 import (
 	"errors"
 	"net/http"
-	"regexp"
+	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -16,9 +16,12 @@ import (
 // Azure rolls out a new version one region at a time.
 const fallbackAPIVersion = "2024-05-01"
 
-// networkPath matches the Microsoft.Network resources and operations that the client requests. It does
-// not match their extension resources, such as locks, or the registration of the provider.
-var networkPath = regexp.MustCompile(`(?i)/providers/Microsoft\.Network/(?:(?:privateEndpoints|virtualNetworks|networkInterfaces)(?:/[^/]+)?|locations/.+)$`)
+// isNetworkPath matches every Microsoft.Network resource, list and action. It does not match the registration
+// of the provider, or an extension resource such as a lock, which has a second provider in its path.
+func isNetworkPath(path string) bool {
+	_, rest, ok := strings.Cut(strings.ToLower(path), "/providers/microsoft.network/")
+	return ok && rest != "register" && !strings.Contains(rest, "/providers/microsoft.")
+}
 
 // versionPolicy sets the API version of requests to Microsoft.Network. If it is empty, the policy
 // keeps the default version, and retries with fallbackAPIVersion if Azure rejects that version.
@@ -26,7 +29,7 @@ type versionPolicy string
 
 // Do implements policy.Policy.
 func (p versionPolicy) Do(req *policy.Request) (*http.Response, error) {
-	if !networkPath.MatchString(req.Raw().URL.Path) {
+	if !isNetworkPath(req.Raw().URL.Path) {
 		return req.Next()
 	}
 	if p != "" {
