@@ -35,7 +35,8 @@ const (
 // subscription from the ID that it is given. It is safe for concurrent use.
 //
 // While Azure reports that a subscription is close to its read limit, the client spaces out its reads of
-// that subscription. Share one client, so that concurrent calls take turns.
+// that subscription. While Azure throttles a subscription, the client sends nothing to it. Share one client,
+// so that concurrent calls take turns.
 type Client struct {
 	credential azcore.TokenCredential
 	options    arm.ClientOptions
@@ -61,13 +62,14 @@ type ClientOptions struct {
 	// which has the settings of [http.DefaultTransport] and allows TLS renegotiation.
 	//
 	// A reply larger than 32 MiB gives an error. No Retry-After delays a poll by more
-	// than 10 minutes. The client sends a request that gets 429 up to ten times, which
-	// takes four and a half minutes if the replies do not say how long to wait. It does
-	// not do so if a reply asks for more than Retry.MaxRetryDelay or if Retry.MaxRetries
-	// is set. The error says how often the request was refused, and whether the context
-	// ended the wait. A request that is not answered within Retry.TryTimeout is sent again; 0
+	// than 10 minutes. A request that is not answered within Retry.TryTimeout is sent again; 0
 	// means one minute, less than zero no limit. One that gets 401 is sent again once, with a
 	// new token.
+	//
+	// A request that gets 429 is sent up to ten times, or as Retry.MaxRetries specifies. The client waits
+	// as long as Retry-After asks. If that pause ends after the context's deadline or exceeds
+	// Retry.MaxRetryDelay, for which 0 means 10 minutes here, the request fails at once with
+	// [ErrRateLimited]. Without Retry-After, the ten tries take four and a half minutes.
 	//
 	// Retry.TryTimeout also limits each attempt to get a token, unless the credential has an
 	// Authenticate method, as azidentity's device code and browser credentials do. A person then
@@ -101,10 +103,12 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	guard := &endpointPolicy{}
 	client.options.PerCallPolicies = slices.Concat(
 		[]policy.Policy{unregisteredPolicy{}, guard, versionPolicy(options.APIVersion), renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
+	throttle := pipeline.ThrottlePolicy{Retry: options.Retry, Clock: clock, NewError: runtime.NewResponseError}
 	// The time limit of a try must not include waiting, so it comes after the wait.
 	client.options.PerRetryPolicies = slices.Concat([]policy.Policy{
-		pipeline.ThrottlePolicy{Retry: options.Retry, Clock: clock, NewError: runtime.NewResponseError},
+		throttle,
 		&pacePolicy{clock: clock, paced: map[string]*pace{}},
+		&pipeline.GatePolicy{Throttle: throttle},
 		pipeline.SendByPolicy{},
 		pipeline.NewTimeoutPolicy(options.Retry.TryTimeout),
 	}, options.PerRetryPolicies)

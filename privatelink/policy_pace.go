@@ -3,7 +3,6 @@ package privatelink
 import (
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -40,11 +39,10 @@ type pace struct {
 // Do implements [policy.Policy].
 func (p *pacePolicy) Do(req *policy.Request) (*http.Response, error) {
 	raw := req.Raw()
-	_, path, ok := strings.Cut(strings.ToLower(raw.URL.Path), "/subscriptions/")
-	if !ok || raw.Method != http.MethodGet {
+	subscription := pipeline.SubscriptionOf(raw)
+	if subscription == "" || raw.Method != http.MethodGet {
 		return req.Next()
 	}
-	subscription, _, _ := strings.Cut(path, "/")
 	queued := time.Now()
 	if !pipeline.IsOnce(raw.Context()) { // the caller of a fleet step or of Reconcile does the waiting
 		if wait := p.reserve(subscription, queued); wait > 0 {
@@ -54,7 +52,7 @@ func (p *pacePolicy) Do(req *policy.Request) (*http.Response, error) {
 		}
 	}
 	resp, err := req.Next()
-	if err == nil {
+	if err == nil && !pipeline.TallyOf(req).Withheld {
 		p.observe(subscription, queued, resp)
 	}
 	return resp, err

@@ -22,6 +22,9 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	if registrationDenied(reply) {
 		return remedyRegister
 	}
+	if reply.StatusCode == http.StatusTooManyRequests && !pipeline.ResourceBusy(reply) {
+		return remedyForThrottling(reply.RawResponse)
+	}
 	if text := cmp.Or(remedyForDenial(reply, reply.ErrorCode, body), remedyByCode(reply.ErrorCode)); text != "" {
 		return text
 	}
@@ -33,7 +36,7 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	if reply.ErrorCode == "RetryableError" {
 		return "try again in a few minutes"
 	}
-	if reply.StatusCode != http.StatusTooManyRequests && aboutLimit(reply.ErrorCode, body) {
+	if aboutLimit(reply.ErrorCode, body) {
 		return remedyLimit
 	}
 	switch reply.StatusCode {
@@ -55,13 +58,19 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 		return remedyNotAzure
 	case http.StatusPreconditionFailed:
 		return remedyConflict
-	case http.StatusTooManyRequests:
-		return "Azure is throttling requests; try again after the delay specified in the Retry-After header"
 	}
 	if reply.StatusCode >= 500 {
 		return "try again later"
 	}
 	return ""
+}
+
+func remedyForThrottling(resp *http.Response) failure.Advice {
+	when := "a few minutes"
+	if pause := pipeline.RequestedPause(resp); pause > 0 {
+		when = pause.String()
+	}
+	return "Azure is throttling requests; try again in " + failure.Text(when)
 }
 
 const remedyMFA = "sign in to Azure again with multifactor authentication, then retry"
@@ -177,7 +186,7 @@ func remedyByCode(code string) failure.Advice {
 	case "ScopeLocked":
 		return remedyLocked
 	case "TooManyRequests", "SubscriptionRequestsThrottled":
-		return "Azure is throttling requests; try again after the delay specified in the Retry-After header"
+		return remedyForThrottling(nil)
 	}
 	return ""
 }

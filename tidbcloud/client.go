@@ -44,7 +44,9 @@ type ClientOptions struct {
 	// A reply larger than 8 MiB gives an error. No reply delays a poll by more than 10
 	// minutes, a refused request by more than Retry.MaxRetryDelay, or a request that
 	// waits for the rate limit by more than two minutes. A request that gets 429 is sent
-	// up to ten times, unless Retry.MaxRetries is set. One that is not answered within
+	// up to ten times, unless Retry.MaxRetries is set. It fails at once if Retry-After asks for
+	// a pause that ends after the context's deadline or exceeds Retry.MaxRetryDelay, for which
+	// 0 means 10 minutes here. A request that is not answered within
 	// Retry.TryTimeout is sent again; 0 means one minute, less than zero no limit.
 	azcore.ClientOptions
 

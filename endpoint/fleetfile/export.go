@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -28,6 +29,7 @@ func Export(ctx context.Context, client *endpoint.Client, options *ExportOptions
 		return nil, failure.InvalidArgument("client", "", "it is nil", "pass the client returned by endpoint.NewClient")
 	}
 	options = cmp.Or(options, &ExportOptions{})
+	ctx = clientext.WatchPauses(ctx, client)
 	listed, unlisted := client.List(ctx, &options.ListOptions)
 	specs, omitted, unread := fleetrun.Export(listed)
 	if options.Omitted != nil {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 )
@@ -95,6 +96,7 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 		return nil, err
 	}
 	o := cmp.Or(options, &PlanOptions{})
+	ctx = clientext.WatchPauses(ctx, client)
 	run, err := fleetrun.New(ctx, client, document, fleetrun.Options{
 		Prune: o.Prune, Delete: o.Delete, AllClusters: o.AllClusters, MaxDeletions: o.MaxDeletions, Concurrency: o.Concurrency,
 		Adopt: o.Adopt, AdoptFrom: failure.Pasted(o.AdoptFrom),

@@ -3,6 +3,8 @@
 package clientext
 
 import (
+	"context"
+
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
@@ -12,13 +14,14 @@ type Client interface{ self() *Extension }
 
 // Extension contains the internal features of one client.
 type Extension struct {
-	clock    pipeline.Clock
-	forFleet func(ownertag.Policy) Client
+	clock       pipeline.Clock
+	forFleet    func(ownertag.Policy) Client
+	watchPauses func(context.Context) context.Context
 }
 
-// New returns an extension. forFleet implements [ForFleet].
-func New(clock pipeline.Clock, forFleet func(ownertag.Policy) Client) *Extension {
-	return &Extension{clock: clock, forFleet: forFleet}
+// New returns an extension. The functions implement [ForFleet] and [WatchPauses].
+func New(clock pipeline.Clock, forFleet func(ownertag.Policy) Client, watchPauses func(context.Context) context.Context) *Extension {
+	return &Extension{clock: clock, forFleet: forFleet, watchPauses: watchPauses}
 }
 
 func (e *Extension) self() *Extension { return e }
@@ -29,3 +32,7 @@ func Clock(c Client) pipeline.Clock { return c.self().clock }
 // ForFleet returns a client whose every call follows the policy of a named fleet. It shares the
 // connections, rate limits and recent reads of c.
 func ForFleet[C Client](c C, policy ownertag.Policy) C { return c.self().forFleet(policy).(C) }
+
+// WatchPauses returns the context for an operation that also uses the underlying clients of c directly. All
+// of its requests share the pauses that the clouds ask for, and report them as progress of c.
+func WatchPauses(ctx context.Context, c Client) context.Context { return c.self().watchPauses(ctx) }

@@ -16,7 +16,7 @@ type RefusedError struct {
 	Times int
 	// Reply is the error of the last reply.
 	Reply error
-	// Ended is the context's error if the context ended the wait, or nil.
+	// Ended is the context's error if the context ended the wait, an [ErrCannotWait], or nil.
 	Ended error
 }
 
@@ -55,6 +55,10 @@ type Tally struct {
 	status, times int
 	// Held is why the request is not being sent; nil if it is.
 	Held error
+	// Withheld means that [GatePolicy] responded to the last try instead of Azure.
+	Withheld bool
+	// throttled is the subscription that the last response has paused, or "".
+	throttled string
 }
 
 // TallyOf returns the tally of a call, and makes one if there is none.
@@ -68,7 +72,7 @@ func TallyOf(req *policy.Request) *Tally {
 }
 
 // Sending records the beginning of a try.
-func (t *Tally) Sending() { t.last, t.Held = nil, nil }
+func (t *Tally) Sending() { *t = Tally{status: t.status, times: t.times} }
 
 // Replied records the reply to a try.
 func (t *Tally) Replied(resp *http.Response) {

@@ -2,8 +2,11 @@ package pipeline
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -13,13 +16,22 @@ import (
 // the error.
 const MaxRefusals = 10
 
-// ThrottlePolicy sends a request again after 429, which means that it was not executed. Its ten
-// tries, whose pauses grow to a minute, take four and a half minutes with azcore's defaults,
-// longer than the seconds of azcore's own three retries. It belongs after azcore's retry
-// policy and before a policy that limits one try.
+// MaxWait is the longest pause that a blocking call waits for by default. Microsoft.Network counts requests
+// over five minutes (documented).
+const MaxWait = 10 * time.Minute
+
+// routinePause is how long Resource Manager takes to refill a bucket, which any large job empties.
+const routinePause = time.Second
+
+// ErrCannotWait means that a requested pause is too long or ends after the deadline, so the call must end.
+var ErrCannotWait = errors.New("cannot wait")
+
+// ThrottlePolicy sends a request again after 429, which means that it was not executed. It belongs after
+// azcore's retry policy, which gives up if a pause exceeds a minute, and before a policy that limits one try.
 //
-// It does nothing if the caller sets a number of retries or the context comes from [Once],
-// and returns a reply whose Retry-After exceeds MaxRetryDelay, as azcore does.
+// It waits as long as the response asks, or fails at once with [ErrCannotWait]. Without a Retry-After, its
+// pauses grow to a minute, and its ten tries take four and a half minutes. The caller's MaxRetries and
+// MaxRetryDelay apply. It never waits in a context from [Once].
 type ThrottlePolicy struct {
 	// Retry holds the options of azcore's retry policy.
 	Retry policy.RetryOptions
@@ -31,27 +43,39 @@ type ThrottlePolicy struct {
 
 // Do implements policy.Policy.
 func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
+	ctx := req.Raw().Context()
 	tally := TallyOf(req)
-	for n := 1; ; n++ {
+	for tries := 0; ; {
 		tally.Sending()
 		resp, err := req.Next()
 		if err != nil {
 			return resp, err
 		}
-		tally.Replied(resp)
-		if resp.StatusCode != http.StatusTooManyRequests || p.Retry.MaxRetries != 0 || IsOnce(req.Raw().Context()) {
+		// Concurrent responses extend a pause by moments, which must not use up the tries.
+		if !tally.Withheld || RequestedPause(resp) > routinePause {
+			tally.Replied(resp)
+			tries++
+		}
+		if resp.StatusCode != http.StatusTooManyRequests || p.leavesToAzcore(resp) {
 			return resp, nil
 		}
-		pause, ceiling := RetryAfter(resp), p.maxDelay()
-		switch {
-		case pause > ceiling:
+		yields := tally.throttled != "" && yieldsPauses(ctx)
+		if IsOnce(ctx) && !yields {
+			report(req, resp)
 			return resp, nil
-		case n == MaxRefusals:
+		}
+		if err := checkPause(ctx, RequestedPause(resp), RetryAfter(resp), p.maxWait()); err != nil {
+			return resp, tally.Refused(p.NewError(resp), err)
+		}
+		report(req, resp)
+		if yields || tries >= p.maxTries() || !p.retriesAfter(resp) {
 			return resp, tally.Refused(p.NewError(resp), nil)
-		case pause == 0:
-			pause = min(p.backoff(n), p.Clock.Real(ceiling))
 		}
-		if err := Sleep(req.Raw().Context(), pause); err != nil {
+		pause := RetryAfter(resp)
+		if pause == 0 {
+			pause = min(p.backoff(tries), p.Clock.Real(p.maxDelay()))
+		}
+		if err := Sleep(ctx, pause); err != nil {
 			return resp, tally.Refused(p.NewError(resp), err)
 		}
 		if err := req.RewindBody(); err != nil {
@@ -59,6 +83,57 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 		}
 	}
 }
+
+// report reports the pause of a 429 response, unless the response is about one busy Azure resource.
+func report(req *policy.Request, resp *http.Response) {
+	if subscription := SubscriptionOf(req.Raw()); subscription == TallyOf(req).throttled {
+		reportPause(req.Raw().Context(), Pause{subscription, RequestedPause(resp)}, RetryAfter(resp))
+	}
+}
+
+// RequestedPause is like [RetryAfter], but in the cloud's time. The two differ only for a simulator with an
+// accelerated or manual clock, whose error responses have simulated seconds in Retry-After.
+func RequestedPause(resp *http.Response) time.Duration {
+	if resp != nil && resp.Header.Get(headerSimulated) != "" {
+		if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil {
+			return time.Duration(seconds) * time.Second
+		}
+	}
+	return RetryAfter(resp)
+}
+
+// leavesToAzcore reports whether the caller has configured azcore's retries for a 429 response.
+func (p ThrottlePolicy) leavesToAzcore(resp *http.Response) bool {
+	selectsResponses := p.Retry.StatusCodes != nil || p.Retry.ShouldRetry != nil
+	return p.Retry.MaxRetries != 0 && (selectsResponses || RetryAfter(resp) == 0)
+}
+
+// checkPause returns an error that matches ErrCannotWait if the call must not wait as requested. wait is
+// the requested pause in real time.
+func checkPause(ctx context.Context, requested, wait, limit time.Duration) error {
+	if requested > limit {
+		return fmt.Errorf("%w %v as Retry-After asks, because the limit is %v", ErrCannotWait, requested, limit)
+	}
+	if deadline, ok := ctx.Deadline(); ok && wait > 0 && wait >= time.Until(deadline) {
+		return fmt.Errorf("%w %v as Retry-After asks, because the timeout ends sooner", ErrCannotWait, requested)
+	}
+	return nil
+}
+
+// retriesAfter reports whether the options allow a retry after the pause that a response asks for.
+func (p ThrottlePolicy) retriesAfter(resp *http.Response) bool {
+	exceedsOption := p.Retry.MaxRetryDelay > 0 && RetryAfter(resp) > p.Retry.MaxRetryDelay
+	return p.maxTries() > 1 && !exceedsOption && RequestedPause(resp) <= p.maxWait()
+}
+
+func (p ThrottlePolicy) maxTries() int {
+	if p.Retry.MaxRetries == 0 {
+		return MaxRefusals
+	}
+	return 1 + max(int(p.Retry.MaxRetries), 0)
+}
+
+func (p ThrottlePolicy) maxWait() time.Duration { return max(MaxWait, p.maxDelay()) }
 
 func (p ThrottlePolicy) maxDelay() time.Duration {
 	switch {

@@ -146,7 +146,7 @@ func TestDisconnectOfADiscoveredEndpointSucceedsWhileTheListLags(t *testing.T) {
 }
 
 // Azure carries out a deletion, but the response is lost. The next read is stale, and the repeated
-// deletion is throttled until the deadline. The error must not claim that nothing was deleted.
+// deletion is throttled beyond the deadline. The error must not claim that nothing was deleted.
 func TestErrorAfterALostDeletionAndAStaleRead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -158,7 +158,8 @@ func TestErrorAfterALostDeletionAndAStaleRead(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		defer cancel()
 		err := client.Disconnect(ctx, w.Spec, nil)
-		wantCode(t, err, endpoint.CodeTimeout)
+		wantCode(t, err, endpoint.CodeRateLimited)
+		<-ctx.Done() // Azure finishes the first deletion
 		if len(w.Simulator.Snapshot().PrivateEndpoints) != 0 || w.stateOf(seen.Connection.ID) != "ACTIVE" {
 			t.Fatal("the deletion did not stop halfway:", err)
 		}

@@ -25,8 +25,8 @@ func (c *Client) tracer() tracing.Tracer {
 	return c.Azure.Tracer()
 }
 
-// StartSpan starts the span of a public operation. Defer the returned function with the address of
-// the operation's error:
+// StartSpan starts the span of a public operation, whose requests also share the pauses that Azure asks for.
+// Defer the returned function with the address of the operation's error:
 //
 //	ctx, end := c.StartSpan(ctx, "Client.Connect")
 //	defer end(&err)
@@ -34,6 +34,7 @@ func (c *Client) tracer() tracing.Tracer {
 // It does not use azcore's runtime.StartSpan, which would suppress the spans of the API calls.
 func (c *Client) StartSpan(ctx context.Context, name string) (context.Context, func(*error)) {
 	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
+	ctx = c.WatchPauses(ctx)
 	return pipeline.ExpectMissing(ctx), func(err *error) {
 		if *err != nil {
 			span.SetAttributes(tracing.Attribute{Key: "error.type", Value: string(failure.CodeOf(*err))})

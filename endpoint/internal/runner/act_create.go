@@ -118,6 +118,9 @@ func (r *Run) sendCreate(ctx context.Context, now model.EndpointSnapshot, parame
 // has created the endpoint. Azure allows one creation at a time.
 func (r *Run) createRefused(ctx context.Context, err error) error {
 	refused := errs.Wrap(errs.OpConnect, r.endpoint.ID.String(), explainCreation(err, r.spec, r.service.Snapshot().Region))
+	if errs.Throttled(err) {
+		return refused // the run reads after the pause
+	}
 	if r.refreshAzure(ctx) != nil || !r.client.DeletedAt(r.outcome.Oldest, r.endpoint.Snapshot().NetworkInterfaceID).IsZero() {
 		return refused // a stale read may show the endpoint that this client has deleted
 	}
@@ -154,7 +157,7 @@ func explainCreation(err error, spec model.Spec, region string) error {
 	explained := *azure
 	switch {
 	case reply.ErrorCode == "InvalidResourceReference":
-		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region"
+		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region" + remedyPeering
 		if len(spec.ApplicationSecurityGroupIDs) > 0 {
 			explained.Remedy += ", and application security groups that exist in that region"
 		}

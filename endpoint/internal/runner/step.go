@@ -27,7 +27,7 @@ func (r *Run) finish(ctx context.Context) error {
 	for r.state.Action != model.ActionNone {
 		var err error
 		if r.state.ReadFailed() || r.state.Action == model.ActionConfirm || r.state.Action == r.state.Awaited {
-			err = pipeline.Sleep(ctx, r.pause)
+			err = pipeline.Sleep(ctx, max(r.pause, r.pauseAfterRead()))
 		}
 		if err == nil {
 			err = r.Step(ctx)
@@ -40,6 +40,14 @@ func (r *Run) finish(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// pauseAfterRead returns the pause that Azure asked for if it throttled the last read, or 0.
+func (r *Run) pauseAfterRead() time.Duration {
+	if err := r.state.Trouble.Err; errs.Throttled(err) {
+		return min(errs.RetryAfter(err), pipeline.MaxWait)
+	}
+	return 0
 }
 
 // Step reads or makes one change, and decides what comes next.
@@ -80,6 +88,7 @@ func (r *Run) track(ctx context.Context, send func(context.Context) error) error
 	r.effects = effects.FromContext(ctx)
 	r.progress = r.client.Progress(ctx)
 	r.outcome = decide.Outcome{Looked: true, Oldest: time.Now()}
+	ctx = r.progress.WatchPauses(ctx, r.Resource(), 1+r.state.Retried)
 	err := send(policy.WithCaptureResponse(ctx, &r.response))
 	r.outcome.Hint, r.response = pipeline.RetryAfter(r.response), nil
 	return err
@@ -91,7 +100,8 @@ func (r *Run) tolerate(ctx context.Context, err error) error {
 		r.state.Trouble = decide.Doubt{}
 		return nil
 	}
-	if ctx.Err() != nil || errs.Malformed(err) || r.Throttled(err) || !r.state.RetryRead(err, r.client.Timing(), time.Now()) {
+	final := ctx.Err() != nil || errs.Malformed(err) || errs.CannotWait(err)
+	if final || r.Throttled(err) || !r.state.RetryRead(err, r.client.Timing(), time.Now()) {
 		return err
 	}
 	return nil

@@ -20,6 +20,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // App is one run of the command.
@@ -164,6 +165,7 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 		defer cancel()
 		ctx = limited
 	}
+	ctx = pipeline.WatchPauses(ctx, s.Progress.Paused)
 	if v.Cluster != nil {
 		if err := s.Identify(ctx, v.Cluster); err != nil {
 			return stopped(ctx, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -48,6 +49,10 @@ func New(out io.Writer, now func() time.Time, o Options) *Display {
 
 // Event is for endpoint.ClientOptions.Progress.
 func (p *Display) Event(e endpoint.Event) {
+	if e.State == pipeline.StateThrottled {
+		p.Print("retry", e.Message)
+		return
+	}
 	if p.fleet != nil {
 		return
 	}
@@ -66,6 +71,9 @@ func (p *Display) Event(e endpoint.Event) {
 	}
 	p.Print(string(e.Step), state)
 }
+
+// Paused is for [pipeline.WatchPauses].
+func (p *Display) Paused(pause pipeline.Pause) { p.Print("retry", pause.String()) }
 
 // expectedWait says how long the wait that begins with an event usually takes, or returns "". The
 // times of TiDB Cloud are documented, and those of Azure are recorded.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -54,6 +55,7 @@ func (p Progress) done(ctx context.Context, item Item) {
 // Apply connects the entries, and then deletes the planned endpoints. It returns the result of each. An error
 // means that nothing was changed. Call it only once.
 func (r *Run) Apply(ctx context.Context, progress Progress) (entries, deletions []Item, err error) {
+	ctx = clientext.WatchPauses(ctx, r.client)
 	if err := r.CheckLimit(); err != nil {
 		return nil, nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -110,6 +111,7 @@ func (d *deletion) schedule(ctx context.Context, checked []int) error {
 		if err != nil && ctx.Err() == nil {
 			return err
 		}
+		d.failThrottled(ctx)
 		checked = d.next(ctx)
 		switch {
 		case len(checked) > 0, ctx.Err() != nil:
@@ -133,6 +135,25 @@ func (d *deletion) step(ctx context.Context) (time.Time, error) {
 	step, err := d.Client.StepFleet(ctx, &d.scheduler, &endpoint.StepFleetOptions{Concurrency: d.Concurrency})
 	d.collect()
 	return step.Next, err
+}
+
+// failThrottled gives up on the intact targets whose subscription is throttled for longer than the call may
+// wait. The others continue, because a later run could not find their registrations.
+func (d *deletion) failThrottled(ctx context.Context) {
+	d.active = slices.DeleteFunc(d.active, func(i int) bool {
+		id := d.targets[i].Spec.EndpointID
+		err := pipeline.CheckPause(ctx, id.SubscriptionID)
+		if err == nil || ctx.Err() != nil || d.effectsOn(i).MayHaveDeleted() {
+			return false
+		}
+		d.fail(i, &endpoint.Error{
+			Op: opDelete, Origin: failure.OriginAzure, Resource: id.String(),
+			Found:  "not started, because Azure is throttling requests: " + err.Error(),
+			Remedy: "apply the file again after that time",
+			Err:    errors.Join(endpoint.ErrRateLimited, endpoint.ErrTemporary, err),
+		})
+		return true
+	})
 }
 
 // finishStarted returns the targets that are still intact to the waiting ones, and finishes the others.
