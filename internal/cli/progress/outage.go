@@ -10,6 +10,8 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // outageTime is how long requests must keep failing before the CLI reports them. Most failures are
@@ -38,13 +40,21 @@ func (o *outages) Do(req *policy.Request) (*http.Response, error) {
 	switch {
 	case req.Raw().Context().Err() != nil:
 	case err != nil:
-		o.failed("is not responding")
+		o.failed(describeFailure(err))
 	case resp.StatusCode >= http.StatusInternalServerError:
 		o.failed(fmt.Sprintf("returned HTTP %d", resp.StatusCode))
 	default:
 		o.answered()
 	}
 	return resp, err
+}
+
+// describeFailure describes a request without a response, to follow the name of its cloud.
+func describeFailure(err error) string {
+	if pipeline.IsCertificateError(err) {
+		return "presented a TLS certificate that could not be verified"
+	}
+	return "is not responding"
 }
 
 func (o *outages) failed(how string) {
