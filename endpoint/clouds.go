@@ -26,11 +26,12 @@ type FindClusterOptions struct {
 	// placeholder for future options
 }
 
-// FindCluster returns the cluster with an ID or a display name. Names are case-insensitive. It searches the
-// default project first, and then the other projects that the API key can read.
+// FindCluster returns the cluster with an ID or a display name. Names are case-insensitive. A cluster in the
+// default project takes precedence, even if a cluster in another project has the same name. Only if the default
+// project has no match does FindCluster search the other projects that the API key can read.
 //
-// If there is no such cluster, the error matches [ErrNotFound]. If several clusters have the name, the error
-// lists their IDs and matches [ErrInvalidArgument].
+// If there is no such cluster, the error matches [ErrNotFound]. If several clusters have the name and none takes
+// precedence, the error lists their IDs and matches [ErrInvalidArgument].
 func (c *Client) FindCluster(ctx context.Context, idOrName string, _ *FindClusterOptions) (_ tidbcloud.Cluster, err error) {
 	ctx, end := c.engine.StartSpan(ctx, "Client.FindCluster")
 	defer end(&err)

@@ -95,27 +95,35 @@ func (o *Organization) remember(clusters ...tidbcloud.Cluster) []tidbcloud.Clust
 }
 
 // projectIDs returns the projects to read. If they cannot be listed, it includes "" for the default project.
-func (o *Organization) projectIDs(ctx context.Context) []string {
+// It returns an error only if the context has ended.
+func (o *Organization) projectIDs(ctx context.Context) ([]string, error) {
 	if o.projects != nil {
-		return o.projects
+		return o.projects, nil
 	}
 	ids, err := Projects(ctx, o.TiDB)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, failure.ErrAuthentication) { // the next request reports these
+	if err != nil && ctx.Err() != nil {
+		return nil, err
+	}
+	if err != nil && !errors.Is(err, failure.ErrAuthentication) { // the next request reports a rejected key
 		o.skip(0, err)
 	}
 	if o.projects = ids; err != nil || len(ids) == 0 {
 		o.projects = append(o.projects, "")
 	}
-	return o.projects
+	return o.projects, nil
 }
 
 // inAllProjects joins the lists of all projects. It skips a project that the API key may not read, unless
 // that applies to all projects. Any other failure ends the walk, because it would probably repeat.
 func inAllProjects[T any](ctx context.Context, o *Organization, list func(context.Context, TiDB, string) ([]T, error), key func(T) string) (all []T, _ error) {
+	projects, err := o.projectIDs(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var readable []string
 	var denied []error
 	seen := map[string]bool{}
-	for _, project := range o.projectIDs(ctx) {
+	for _, project := range projects {
 		entries, err := list(ctx, o.TiDB, project)
 		for _, entry := range entries {
 			if !seen[key(entry)] {
@@ -173,6 +181,19 @@ func (o *Organization) FindCluster(ctx context.Context, idOrName string) (tidbcl
 // InDefaultProject reports whether a cluster that FindCluster has found by name is in the default project.
 func (o *Organization) InDefaultProject(id string) bool {
 	return slices.ContainsFunc(o.inDefault, func(c tidbcloud.Cluster) bool { return c.ClusterID == id })
+}
+
+// Namesakes returns the name of a cluster, and the sorted IDs of the other clusters with that name. It sends no
+// request, so it knows only the clusters that have been read.
+func (o *Organization) Namesakes(id string) (name string, others []string) {
+	name = o.byID[id].DisplayName
+	for other, cluster := range o.byID {
+		if other != id && strings.EqualFold(cluster.DisplayName, name) {
+			others = append(others, other)
+		}
+	}
+	slices.Sort(others)
+	return name, others
 }
 
 func clusterNamed(all []tidbcloud.Cluster, name string) (tidbcloud.Cluster, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,7 +50,17 @@ func (r *Run) resolveClusters(ctx context.Context) error {
 	for i := range f.Endpoints {
 		resolve(&f.Endpoints[i].Cluster, f.Where(i))
 	}
+	r.warnOfAmbiguousNames()
 	return cmp.Or(failed, problems.Rejection())
+}
+
+// warnOfAmbiguousNames warns about each cluster name that another project is known to use too.
+func (r *Run) warnOfAmbiguousNames() {
+	for _, id := range slices.Sorted(maps.Keys(r.namedElsewhere)) { // every cluster that a name has selected
+		if name, others := r.options.Organization.Namesakes(id); len(others) > 0 {
+			r.warnf("the name %q selects cluster %s in the default project, but also matches %s; specify the cluster's ID instead", name, id, strings.Join(others, ", "))
+		}
+	}
 }
 
 // usesDefaultCluster reports whether the cluster of the environment or the profile applies to the file.
