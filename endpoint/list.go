@@ -7,7 +7,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/listing"
 )
 
-// Listed is an endpoint with its state at the time of [Client.List] or [Client.Get].
+// Listed is an endpoint with its state at the time of [Client.List] or [Client.Get]. It encodes to and
+// decodes from JSON, and compares with cmp.Diff without options.
 type Listed struct {
 	// Endpoint provides the details, such as the host name. Use [Endpoint.Accept] to accept it, or pass
 	// [Endpoint.Spec] to [Client.Disconnect] to delete it.
@@ -25,6 +26,8 @@ type Listed struct {
 	// Err is the reason why Azure or the endpoint service could not be read. If it is set, Endpoint has only
 	// TiDB Cloud's view, and an endpoint that TiDB Cloud shows as ACTIVE has [StateUnknown].
 	Err error
+	// RequestMessage is the message with which the private endpoint was created, for whoever accepts it.
+	RequestMessage string
 }
 
 // ListOptions select the endpoints that [Client.List] returns. An empty field selects all endpoints.
@@ -45,7 +48,8 @@ type ListOptions struct {
 // does not list, use [Client.Audit].
 //
 // If a project, cluster, node group or endpoint cannot be read, List returns what it has read together with an
-// error that reports the rest. That includes the case in which the context ends.
+// error that reports the rest. That includes the case in which the context ends. If an outage or throttling
+// used up the time, the error has the code of that cause and also matches [ErrInterrupted].
 //
 // Requests to TiDB Cloud grow with the number of pages and node groups. In Azure, List reads whole resource
 // groups or subscriptions if the role allows it. It detects [StateWrongAddress] only if the role can read
@@ -68,6 +72,9 @@ type GetOptions struct {
 //   - If the endpoint differs from a subnet, IP address or network interface name that the spec sets, the
 //     error matches [ErrMismatch].
 //   - If Azure cannot be read, the result has TiDB Cloud's view and its Err is set.
+//
+// A cluster or node group that does not exist also gives [ErrNotFound], with a nil Endpoint, although the private
+// endpoint may exist. To find out whether an endpoint is missing, test for [StateAbsent] instead of the error.
 func (c *Client) Get(ctx context.Context, spec Spec, _ *GetOptions) (Listed, error) {
 	entry, err := listing.Get(ctx, c.engine.Client, spec.in())
 	if entry.Endpoint == nil {
@@ -80,5 +87,5 @@ func (c *Client) outListed(e listing.Entry) Listed {
 	state, reason := e.State()
 	_, tags := e.Endpoint.Tagged()
 	service := e.Endpoint.Service
-	return Listed{outEndpoint(c.engine, e.Endpoint), outService(service.Snapshot()), service.ClusterName, maps.Clone(tags), State(state), reason, e.Err}
+	return Listed{outEndpoint(c.engine, e.Endpoint), outService(service.Snapshot()), service.ClusterName, maps.Clone(tags), State(state), reason, e.Err, e.RequestMessage}
 }

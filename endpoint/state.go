@@ -50,7 +50,8 @@ func PossibleStateValues() []State {
 }
 
 // StateOf returns the state that the snapshots of a [Plan], a [Report] or a [Reconciliation] show. It sends no
-// request. The state is [StateActive] exactly if [Judge] reports that the endpoint works.
+// request. The state is [StateActive] exactly if [Judge] reports that the endpoint works. A snapshot with a
+// ReadError is never reported as working or missing.
 func StateOf(service ServiceSnapshot, endpoint EndpointSnapshot) State {
 	return State(model.StateOf(service.in(), endpoint.in()))
 }

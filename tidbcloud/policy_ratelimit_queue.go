@@ -27,7 +27,7 @@ func (p *rateLimitPolicy) wait(ctx context.Context, tally *pipeline.Tally, refus
 		default:
 		}
 		if refusals == 0 {
-			tally.Held = fmt.Errorf("%w: the API key is rate limited for another %v", errNotSent, pause.Round(time.Second))
+			tally.Held = fmt.Errorf("%w: the API key is %w for another %v", errNotSent, ErrRateLimited, pause.Round(time.Second))
 		}
 		window := time.NewTimer(pause)
 		select {

@@ -47,7 +47,7 @@ func TestInspectReady(t *testing.T) {
 		if !got.ControlPlanesReady() || !got.Reachable() || len(fixture.NotPassed(got)) != 0 {
 			t.Errorf("not ready:\n%v", got)
 		}
-		want := endpoint.Report{ResourceID: w.Spec.EndpointID.String(), Service: w.Service(t).Snapshot(), Endpoint: ep.Snapshot(), Addresses: m.Addresses, Checks: got.Checks}
+		want := endpoint.Report{ResourceID: w.Spec.EndpointID.String(), Service: w.Service(t).Snapshot(), Endpoint: ep.Snapshot(), State: endpoint.StateActive, Addresses: m.Addresses, Checks: got.Checks}
 		if diff := cmp.Diff(&want, got); diff != "" {
 			t.Errorf("report (-want +got):\n%s", diff)
 		}

@@ -234,7 +234,7 @@ func TestVerifyReportsBothSides(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := &endpoint.Report{ResourceID: w.Spec.EndpointID.String(), Service: service.Snapshot(), Endpoint: ep.Snapshot(), Checks: report.Checks}
-		want.Service.ClusterState = ""
+		want.State = endpoint.StateActive
 		if diff := cmp.Diff(want, report); diff != "" {
 			t.Errorf("report (-want +got):\n%s", diff)
 		}

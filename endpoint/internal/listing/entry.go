@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -13,6 +14,8 @@ import (
 // Entry is the result of reading one endpoint.
 type Entry struct {
 	Endpoint *remote.Endpoint
+	// RequestMessage is the message with which the private endpoint was created.
+	RequestMessage string
 	// Err is the reason why Azure or the endpoint service could not be read.
 	Err error
 }
@@ -20,21 +23,24 @@ type Entry struct {
 // setAzure stores a read of Azure. start is the time at which TiDB Cloud was read.
 func (e *Entry) setAzure(read inventory.Result, start time.Time) {
 	if read.Err != nil && !errors.Is(read.Err, failure.ErrNotFound) {
-		e.Err = read.Err
+		e.fail(read.Err)
 		return
 	}
+	e.RequestMessage = model.ConnectionTo(read.PrivateEndpoint, e.Endpoint.Service.Snapshot()).RequestMessage
 	e.Endpoint.SetAzure(read.PrivateEndpoint)
 	e.Endpoint.Identify(true)
 	e.Endpoint.DoubtIfDeleted(start)
 }
 
-// State returns the endpoint's state, and the reason for any state other than Active. The reason omits the
-// text of Err, whose request ID would make every poll look like a change.
+// fail records why the endpoint cannot be checked. err may be nil.
+func (e *Entry) fail(err error) {
+	e.Err = errs.Comparable(err)
+	e.Endpoint.SetReadError(err)
+}
+
+// State returns the endpoint's state, and the reason for any state other than Active.
 func (e *Entry) State() (state model.State, reason string) {
 	service, read := e.Endpoint.Service.Snapshot(), e.Endpoint.Snapshot()
-	if e.Err != nil {
-		return model.UncheckedState(read.Connection.Status), "the endpoint could not be checked (error code " + string(failure.CodeOf(e.Err)) + ")"
-	}
 	if state = model.StateOf(service, read); state != model.StateActive {
 		reason = model.Summarize(model.Spec{}, service, read).Reason
 	}

@@ -64,6 +64,7 @@ type lister struct {
 	services     map[model.NodeGroupID]serviceRead
 	entries      []Entry
 	problems     []error // the reasons why entries may be missing
+	clustersErr  error   // why the clusters could not be listed, which matters only if it used up the time
 }
 
 type serviceRead struct {
@@ -89,10 +90,11 @@ func List(ctx context.Context, c *remote.Client, options *Options) (_ []Entry, e
 	}
 	l.readAzure(ctx, start)
 	sortEntries(l.entries)
+	problems := append(l.problems, unchecked(l.entries))
 	if ctx.Err() != nil {
-		return l.entries, errs.AsError(opList, "", ctx.Err())
+		return l.entries, failure.Interrupted(opList, "", ctx.Err(), append(problems, l.clustersErr)...)
 	}
-	return l.entries, errs.JoinProblems(opList, "", append(l.problems, unchecked(l.entries))...)
+	return l.entries, errs.JoinProblems(opList, "", problems...)
 }
 
 func (l *lister) fail(resource string, err error) {
@@ -114,7 +116,7 @@ func (l *lister) addAllClusters(ctx context.Context) {
 	if slices.ContainsFunc(connections, func(c tidbcloud.PrivateEndpointConnection) bool { return c.ClusterID != connections[0].ClusterID }) {
 		// This only saves requests. A cluster that is not listed is read by ID.
 		l.organization.Skipped = nil
-		_, _ = l.organization.Clusters(ctx)
+		_, l.clustersErr = l.organization.Clusters(ctx)
 	}
 	l.add(ctx, connections)
 }
@@ -150,9 +152,10 @@ func (l *lister) add(ctx context.Context, connections []tidbcloud.PrivateEndpoin
 		}
 		connection := remote.NewConnection(wire)
 		read := l.service(ctx, connection.NodeGroup)
-		e := read.service.NewEndpoint(id)
-		e.SetConnection(connection)
-		l.entries = append(l.entries, Entry{e, cmp.Or(read.err, malformed)})
+		entry := Entry{Endpoint: read.service.NewEndpoint(id)}
+		entry.Endpoint.SetConnection(connection)
+		entry.fail(cmp.Or(read.err, malformed))
+		l.entries = append(l.entries, entry)
 	}
 }
 

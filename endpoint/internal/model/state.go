@@ -1,6 +1,8 @@
 package model
 
 import (
+	"cmp"
+
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -25,6 +27,9 @@ const (
 // StateOf implements endpoint.StateOf. The verdict decides whether the endpoint works. This function only
 // chooses a name for the reason why it does not.
 func StateOf(service ServiceSnapshot, e EndpointSnapshot) State {
+	if e.ReadError != "" {
+		return e.partialState()
+	}
 	verdict := Summarize(Spec{}, service, e)
 	status, azure, exists := e.Connection.Status, e.ConnectionStatus, e.ProvisioningState != ""
 	switch {
@@ -40,6 +45,8 @@ func StateOf(service ServiceSnapshot, e EndpointSnapshot) State {
 		return State(azure)
 	case e.ProvisioningState == privatelink.ProvisioningStateDeleting:
 		return StateDeleting
+	case status == "" && service.unread():
+		return StateUnknown
 	case status == "":
 		return StateUnregistered
 	case status != StatusActive:
@@ -56,6 +63,33 @@ func StateOf(service ServiceSnapshot, e EndpointSnapshot) State {
 		return StateDeleting
 	}
 	return StateUnknown
+}
+
+// DetachedState returns the state of a snapshot that comes without its service. It assumes that the endpoint
+// targets the right service, and that the cluster is running.
+func (s EndpointSnapshot) DetachedState() State {
+	if s.handMade() && s.Connection.Status != "" {
+		return State(s.Connection.Status.String())
+	}
+	s.ServiceID = cmp.Or(s.ServiceID, NotKnown)
+	return StateOf(ServiceSnapshot{ResourceID: s.ServiceID}, s)
+}
+
+// partialState returns the state after an incomplete read. One cloud can prove that an endpoint is broken,
+// but not that it works or is missing.
+func (s EndpointSnapshot) partialState() State {
+	switch {
+	case Dead(s.ConnectionStatus):
+		return State(s.ConnectionStatus)
+	case s.ProvisioningState == privatelink.ProvisioningStateDeleting:
+		return StateDeleting
+	}
+	return UncheckedState(s.Connection.Status)
+}
+
+// unread reports whether the snapshot has only the node group that a caller asked for.
+func (s ServiceSnapshot) unread() bool {
+	return s.NodeGroup.Cluster != "" && s.Status == "" && s.ResourceID == ""
 }
 
 // UncheckedState returns the state of an endpoint of which only the status in TiDB Cloud could be read. A

@@ -18,7 +18,7 @@ func (r *Run) accept(ctx context.Context) error {
 		// The cluster may have been paused since the run found it. If that cannot be read, the
 		// rejection is reported as it is.
 		_ = r.service.RefreshCluster(ctx)
-		return err
+		return r.endpoint.ExplainRejection(err)
 	}
 	e := r.endpoint.Snapshot()
 	r.report(remote.StepAccept, e.ID.String(), e.Connection.Status.String(), "")

@@ -2,7 +2,6 @@ package endpointcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -16,10 +15,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
-	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 func Inspect(a *base.App) *cobra.Command {
@@ -80,42 +77,21 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				s.Progress.Stop()
 				fmt.Fprint(a.Log, a.ClientNote(ctx))
 			}
-			return checked(ctx, s, report, err)
+			return checked(s, report, err)
 		},
 	})
 }
 
 // checked returns what to print for a report.
-func checked(ctx context.Context, s *session.Session, r *endpoint.Report, err error) (*output.Document, error) {
+func checked(s *session.Session, r *endpoint.Report, err error) (*output.Document, error) {
 	if err != nil {
 		return nil, err
 	}
 	report := s.Words.Report(*r)
 	d, err := views.ReportDocument(&report)
-	view := d.Data.(views.Report)
-	view.Endpoint.State, view.Endpoint.Reason = reportedState(ctx, s, report)
-	d.Data = view
 	d.Names, d.Cluster = []string{r.ResourceID}, r.Service.NodeGroup.Cluster
 	for _, check := range report.Checks {
 		d.Cells = append(d.Cells, []string{string(check.Name), string(check.Outcome), check.Found, check.Remedy})
 	}
 	return d, err
-}
-
-// reportedState returns the state of a report's endpoint, and the reason for it. A report shows an
-// endpoint that could not be read like one that does not exist, and Verify does not read the cluster.
-func reportedState(ctx context.Context, s *session.Session, r endpoint.Report) (state, reason string) {
-	if id, err := privatelink.ParsePrivateEndpointID(r.ResourceID); err == nil && r.Endpoint.ProvisioningState == "" {
-		if _, err := inventory.Get(ctx, s.Azure, id); err != nil && !errors.Is(err, endpoint.ErrNotFound) {
-			state = string(endpoint.StateUnknown)
-			if status := r.Endpoint.Connection.Status; status != "" && status != endpoint.StatusActive {
-				state = status.String()
-			}
-			return state, "the endpoint could not be checked (error code " + string(problem.Code(err)) + ")"
-		}
-	}
-	if r.Service.ClusterState == "" && endpoint.StateOf(r.Service, r.Endpoint) == endpoint.StateActive {
-		r.Service.ClusterState = s.Cluster(ctx, r.Service.NodeGroup.Cluster).State
-	}
-	return string(endpoint.StateOf(r.Service, r.Endpoint)), views.ReasonAt(r.Service, r.Endpoint)
 }

@@ -37,7 +37,7 @@ fails.`,
 		CheckArgs:   n.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
 			report, err := verifyEndpoint(ctx, s, n, args[0], ip)
-			return checked(ctx, s, report, err)
+			return checked(s, report, err)
 		},
 	})
 }
