@@ -183,6 +183,11 @@ func (s *script) command(st step) result {
 	s.locked(func() { env, s.running = maps.Clone(s.env), append(s.running, cancel) })
 	m, out, log := machineFor(env, st.input)
 	m.Transport, m.Profiles, m.Width, m.Interactive = s, filepath.Join(s.dir, "profiles.yaml"), st.width, st.prompts
+	m.Interruptible = func(ctx context.Context) (context.Context, context.CancelFunc) {
+		ctx, cancel := context.WithCancelCause(ctx)
+		s.locked(func() { s.running = append(s.running, cancel) })
+		return ctx, func() { cancel(nil) }
+	}
 	m.In = io.MultiReader(pause(st.think), m.In)
 	if !st.progress {
 		st.words = append(slices.Clone(st.words), "--quiet")

@@ -1,6 +1,7 @@
 package base
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -103,6 +104,8 @@ func (a *App) howToResume(code int) (why, remedy string) {
 		return why, ""
 	case a.simulator.on && a.simulator.file == "":
 		return why + " The simulator state was discarded.", "To keep it between commands, use --simulator=FILE."
+	case a.Finished:
+		return why + " All changes were completed.", ""
 	case !a.guard.mayHaveChanged():
 		why += " This run changed nothing."
 	default:
@@ -115,7 +118,7 @@ func (a *App) howToResume(code int) (why, remedy string) {
 		}
 		return why, "To resume, run:\n  " + problem.CommandLine(slices.Concat(a.args[:end], a.ResumeFlags, a.args[end:]))
 	}
-	return why, "To resume, run the same command:\n  " + problem.CommandLine(a.args)
+	return why, cmp.Or(a.ResumeAdvice, "To resume, run the same command:") + "\n  " + problem.CommandLine(a.args)
 }
 
 // WordsOf returns those of a command. There is none for a setting that it does not take, nor for

@@ -40,6 +40,8 @@ type Machine struct {
 	Transport policy.Transporter
 	// Hangup reports that the terminal was closed; nil if that cannot happen.
 	Hangup <-chan os.Signal
+	// Interruptible returns a context that the next SIGINT or SIGTERM cancels; nil if there are no signals.
+	Interruptible func(context.Context) (context.Context, context.CancelFunc)
 }
 
 // simulatedSpeed is how many seconds pass for --simulator in a real one: the six
@@ -49,6 +51,7 @@ const simulatedSpeed = 100
 // ThisMachine returns the machine of the process.
 func ThisMachine() Machine {
 	m := Machine{In: os.Stdin, Out: os.Stdout, Log: os.Stderr, Getenv: os.Getenv, Version: versionOf, Profiles: profiles.Path(), clock: simulator.Speed(simulatedSpeed)}
+	m.Interruptible = interruptible
 	m.Hangup = surviveTerminal()
 	m.live = term.IsTerminal(int(os.Stderr.Fd())) && os.Getenv("TERM") != "dumb"
 	if out := int(os.Stdout.Fd()); term.IsTerminal(out) && os.Getenv("TERM") != "dumb" {

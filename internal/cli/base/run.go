@@ -33,6 +33,10 @@ type App struct {
 	emptyFlags []string
 	// ResumeFlags must be added to args to resume the command.
 	ResumeFlags []string
+	// ResumeAdvice introduces the command line if running it again is not enough to resume.
+	ResumeAdvice string
+	// Finished means that an interrupted command has nothing left to resume.
+	Finished bool
 	// Started: the arguments were understood, and a command has begun.
 	Started bool
 	words   problem.Words // of that command

@@ -79,7 +79,14 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 	}
 	distinguishNames(d.Tabulate(rows).Rows[1:], items)
 	c.logResult(d, items)
+	if c.run.NeedsCleanup() {
+		c.app.ResumeAdvice = "Run the audit command in the warning, because the fleet command cannot delete those registrations. Then apply any remaining changes:"
+	}
 	err = errorOf(ctx, items)
+	if err == nil && errors.Is(context.Cause(ctx), problem.ErrInterrupted) {
+		c.app.Finished = true
+		return d, ctx.Err() // the exit code must still stop the caller's script
+	}
 	if err != nil && ctx.Err() == nil && !c.app.Quiet {
 		verb := "connect"
 		if c.Adopt || c.AdoptFrom != "" {

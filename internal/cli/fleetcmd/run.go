@@ -27,6 +27,9 @@ func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetd
 	c := &command{options: o, app: a, session: s, name: file.Name, shown: map[string]bool{}}
 	c.Defaults = s.Defaults
 	c.Organization = s.Organization()
+	abort, release := a.NextSignalAfter(ctx)
+	defer release()
+	c.Abort = abort
 	s.Progress.Named = true
 	if c.run, err = fleetrun.New(ctx, s.Client, file, c.Options); err != nil {
 		return nil, err
