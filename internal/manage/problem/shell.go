@@ -1,10 +1,8 @@
 package problem
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 )
 
 // CommandLine returns a line for a shell that runs the command with the arguments.
@@ -27,25 +25,7 @@ func Quoted(arg string) string {
 	if arg != "" && arg[0] != '=' && strings.Trim(arg, plain) == "" {
 		return arg
 	}
-	if strings.ContainsFunc(arg, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return escaped(arg)
-	}
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-}
-
-// escaped returns an argument in the $'...' form, so that control characters do not reach the terminal. It
-// contains no quote, so a shell that lacks this form still reads one word.
-func escaped(arg string) string {
-	var text strings.Builder
-	for _, b := range []byte(arg) {
-		printable := ' ' <= b && b <= '~'
-		if printable && b != '\'' && b != '\\' {
-			text.WriteByte(b)
-		} else {
-			fmt.Fprintf(&text, `\%03o`, b)
-		}
-	}
-	return "$'" + text.String() + "'"
 }
 
 // Program is the name of the CLI.
