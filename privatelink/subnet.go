@@ -19,6 +19,9 @@ type Subnet struct {
 	Location string
 	// AddressPrefixes are the subnet's address ranges, such as "10.0.0.0/24".
 	AddressPrefixes []string
+	// AddressesInUse is the number of IP addresses that Azure lists as assigned in the subnet, without
+	// those that it reserves. It can be too low, because a managed service may not list its addresses.
+	AddressesInUse int
 }
 
 // GetSubnetOptions are the optional settings of [Client.GetSubnet].
@@ -98,6 +101,12 @@ func newSubnet(id SubnetID, location string, model armnetwork.Subnet) Subnet {
 	for _, prefix := range append([]*string{properties.AddressPrefix}, properties.AddressPrefixes...) {
 		if deref(prefix) != "" {
 			subnet.AddressPrefixes = append(subnet.AddressPrefixes, *prefix)
+		}
+	}
+	for _, configuration := range properties.IPConfigurations {
+		// The address of a private link service is also listed for the service's network interface.
+		if configuration != nil && !strings.Contains(strings.ToLower(deref(configuration.ID)), "/microsoft.network/privatelinkservices/") {
+			subnet.AddressesInUse++
 		}
 	}
 	return subnet

@@ -25,6 +25,9 @@ func TestGetSubnet(t *testing.T) {
 			privatelink.Subnet{ID: id, Location: "eastus2", AddressPrefixes: []string{"10.0.0.0/24"}}, nil},
 		{"two prefixes", `{"location":"eastus2","properties":{"subnets":[{"name":"apps","properties":{"addressPrefixes":["10.0.0.0/24","10.0.1.0/24"]}}]}}`,
 			privatelink.Subnet{ID: id, Location: "eastus2", AddressPrefixes: []string{"10.0.0.0/24", "10.0.1.0/24"}}, nil},
+		{"an address that is listed twice", `{"location":"eastus2","properties":{"subnets":[{"name":"apps","properties":{"ipConfigurations":[null,` +
+			`{"id":"` + groupPath + `networkInterfaces/API.NIC/ipConfigurations/NAT"},{"id":"` + groupPath + `privateLinkServices/API/ipConfigurations/NAT"}]}}]}}`,
+			privatelink.Subnet{ID: id, Location: "eastus2", AddressesInUse: 1}, nil},
 		{"no such subnet", `{"location":"eastus2","properties":{"subnets":[{"name":"other"}]}}`, privatelink.Subnet{}, privatelink.ErrNotFound},
 		{"no properties", `{}`, privatelink.Subnet{}, privatelink.ErrTemporary},
 	} {

@@ -32,9 +32,21 @@ func PlanConnect(ctx context.Context, c *runner.Client, spec model.Spec) (_ Plan
 	if err := spec.ValidateConnect(); err != nil {
 		return Plan{}, err
 	}
-	run := newDryRun(runner.Config{Client: c, Spec: spec, Goal: decide.Connecting()})
-	return run.plan(ctx)
+	source := &cachingSource{Client: c.Client}
+	run := newDryRun(runner.Config{Client: c, Source: source, Spec: spec, Goal: decide.Connecting()})
+	run.reads = source.Reads()
+	plan, err := run.plan(ctx)
+	plan.Warnings = append(plan.Warnings, run.capacityFor(ctx, plan).warning(spec.SubnetID, 1)...)
+	return plan, err
 }
+
+// cachingSource lets a plan's warnings use what its run has read.
+type cachingSource struct {
+	*remote.Client
+	cache remote.Cache
+}
+
+func (s *cachingSource) Reads() *remote.Cache { return &s.cache }
 
 // PlanDisconnect implements endpoint.Client.PlanDisconnect.
 func PlanDisconnect(ctx context.Context, c *runner.Client, spec model.Spec) (_ Plan, err error) {
@@ -52,7 +64,7 @@ func PlanDisconnect(ctx context.Context, c *runner.Client, spec model.Spec) (_ P
 type dryRun struct {
 	*runner.Run
 	client *remote.Client
-	reads  *remote.Cache // nil unless plans share their reads
+	reads  *remote.Cache // nil for the plan of a deletion
 }
 
 func newDryRun(config runner.Config) dryRun {

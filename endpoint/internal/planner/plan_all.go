@@ -37,7 +37,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 		}
 		concurrency, problem := remote.CheckConcurrency("PlanAllOptions.Concurrency", concurrency)
 		working, cancel := context.WithCancel(ctx)
-		results := make(chan PlanAllResult)
+		results := make(chan planned)
 		begun := 0
 		defer func() {
 			cancel()
@@ -61,6 +61,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 				run := newDryRun(runner.Config{Client: c, Source: view, Spec: spec, Goal: decide.Connecting()})
 				run.reads = view.Reads()
 				var plan Plan
+				var room capacity
 				err := errs.CatchPanic("plan endpoint", spec.EndpointID.String(), func() (err error) {
 					select {
 					case slots <- struct{}{}:
@@ -69,26 +70,28 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 						return errs.AsError("plan endpoint", run.Resource(), working.Err())
 					}
 					plan, err = run.plan(working)
+					room = run.capacityFor(working, plan)
 					return err
 				})
-				results <- PlanAllResult{i, spec, plan, err}
+				results <- planned{PlanAllResult{i, spec, plan, err}, room}
 			}()
 		}
+		demand := newSubnetDemand(specs)
 		for begun > 0 {
 			result := <-results
 			begun--
-			if !yield(result) {
+			if !demand.hold(result) && !yield(result.PlanAllResult) {
 				return
 			}
 		}
+		demand.release(yield)
 	}
 }
 
 // planView is the source of the runs of one PlanAll. They share every read, including one list of
 // connections for each project and the lists of private endpoints.
 type planView struct {
-	*remote.Client
-	cache remote.Cache
+	cachingSource
 	azure *inventory.Bulk
 }
 
@@ -97,7 +100,7 @@ func newPlanView(c *remote.Client, specs []model.Spec) *planView {
 	for i, spec := range specs {
 		ids[i] = spec.EndpointID
 	}
-	return &planView{Client: c, azure: inventory.NewBulk(c.Azure, ids, inventory.WithAddresses)}
+	return &planView{cachingSource: cachingSource{Client: c}, azure: inventory.NewBulk(c.Azure, ids, inventory.WithAddresses)}
 }
 
 func (v *planView) RefreshAzure(ctx context.Context, endpoint *remote.Endpoint) error {
@@ -111,8 +114,6 @@ func (v *planView) RefreshAzure(ctx context.Context, endpoint *remote.Endpoint) 
 	endpoint.SetAzure(listed.PrivateEndpoint)
 	return nil
 }
-
-func (v *planView) Reads() *remote.Cache { return &v.cache }
 
 func (v *planView) FindService(ctx context.Context, group model.NodeGroupID) (*remote.Service, error) {
 	return remote.Cached(&v.cache, group, func() (*remote.Service, error) { return v.Client.FindService(ctx, group) })
