@@ -26,8 +26,10 @@ func (e *challengeError) Error() string {
 
 func (e *challengeError) Unwrap() error { return e.err }
 
-// Is reports whether target is [ErrAuthentication].
-func (*challengeError) Is(target error) bool { return target == ErrAuthentication }
+// Is reports whether target is [ErrAuthentication] or [failure.ErrNoToken].
+func (*challengeError) Is(target error) bool {
+	return target == ErrAuthentication || target == failure.ErrNoToken
+}
 
 func (e *challengeError) remedy() failure.Advice {
 	var command string

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -45,6 +47,9 @@ func (e *signInError) Unwrap() error { return e.err }
 
 // Is matches [ErrTemporary] for an outage, and [ErrAuthentication] for every other failure.
 func (e *signInError) Is(target error) bool {
+	if target == failure.ErrNoToken {
+		return true
+	}
 	if e.temporary {
 		return target == ErrTemporary
 	}
@@ -75,7 +80,19 @@ func newSignInError(credential azcore.TokenCredential, err error) *signInError {
 	default:
 		e.advice = "run " + cmp.Or(loginCommand(source), "az login") + ", use a managed identity, or set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET"
 	}
+	if credentialName(credential) == "DefaultAzureCredential" && onlyTerraformCredentials() {
+		e.advice += ". Terraform's ARM_* credentials are set, but they are not read; copy them to the AZURE_* variables, such as ARM_CLIENT_ID to AZURE_CLIENT_ID"
+	}
 	return e
+}
+
+// onlyTerraformCredentials reports whether the process environment, which DefaultAzureCredential reads,
+// describes an identity only under the names that Terraform's azurerm provider uses.
+func onlyTerraformCredentials() bool {
+	anySet := func(prefix string) bool {
+		return slices.ContainsFunc([]string{"CLIENT_ID", "CLIENT_SECRET", "CLIENT_CERTIFICATE_PATH"}, func(name string) bool { return os.Getenv(prefix+name) != "" })
+	}
+	return anySet("ARM_") && !anySet("AZURE_")
 }
 
 // describe classifies the response of a token endpoint.

@@ -257,3 +257,37 @@ func TestFailedSignInIsShared(t *testing.T) {
 		})
 	}
 }
+
+func TestSignInErrorMentionsTerraformCredentials(t *testing.T) {
+	for set, want := range map[string]bool{
+		"":                                false,
+		"ARM_CLIENT_ID":                   true,
+		"ARM_CLIENT_ID ARM_CLIENT_SECRET": true,
+		"ARM_CLIENT_ID AZURE_CLIENT_ID":   false,
+	} {
+		t.Run(set, func(t *testing.T) {
+			for _, variable := range os.Environ() {
+				if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "ARM_") || strings.HasPrefix(name, "AZURE_") {
+					t.Setenv(name, "")
+				}
+			}
+			t.Setenv("AZURE_TOKEN_CREDENTIALS", "EnvironmentCredential") // no managed identity or developer tool
+			for name := range strings.FieldsSeq(set) {
+				t.Setenv(name, "confidential")
+			}
+			options := azcore.ClientOptions{Transport: &script{}}
+			credential, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{ClientOptions: options})
+			if err != nil {
+				t.Fatal(err)
+			}
+			client, err := privatelink.NewClient(credential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: options}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = client.GetPrivateEndpoint(t.Context(), endpointID, nil)
+			if !errors.Is(err, privatelink.ErrAuthentication) || strings.Contains(err.Error(), "ARM_*") != want || strings.Contains(err.Error(), "confidential") {
+				t.Errorf("got %v, want an authentication error without the values that mentions ARM_*: %t", err, want)
+			}
+		})
+	}
+}

@@ -44,6 +44,10 @@ var (
 // that nor that it is missing. No package exports it: such an error matches [ErrTemporary].
 var ErrNotShown = errors.New("response is for a different resource")
 
+// ErrNoToken means that a request to Azure was not sent, or not repeated after a 401 response, because the
+// credential returned no token. No package exports it.
+var ErrNoToken = errors.New("no access token")
+
 // TiDB Cloud also uses the statuses of an outage or a gateway for ordinary results. These internal
 // marks tell package endpoint what the response body showed. They do not affect an error's code.
 var (
