@@ -32,6 +32,16 @@ var operations = map[string]operation{
 		}
 		return err
 	},
+	"Client.DeleteFindings": func(s *subject) error {
+		audit, err := s.Client.Audit(s.ctx, endpoint.AuditScope{SubscriptionIDs: []string{s.Spec.SubnetID.SubscriptionID}, ClusterIDs: []string{s.Spec.NodeGroup.Cluster}}, nil)
+		if err != nil {
+			return err
+		}
+		for result := range s.Client.DeleteFindings(s.ctx, audit.Findings, nil) {
+			err = result.Err
+		}
+		return err
+	},
 	"Client.Disconnect":  func(s *subject) error { return s.Client.Disconnect(s.ctx, s.Spec, nil) },
 	"Client.FindCluster": func(s *subject) error { return errOf(s.Client.FindCluster(s.ctx, "cluster-1", nil)) },
 	"Client.Get":         func(s *subject) error { return errOf(s.Client.Get(s.ctx, s.Spec, nil)) },

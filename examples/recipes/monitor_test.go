@@ -13,7 +13,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -38,27 +37,17 @@ func Example_printBroken() {
 	// Output: cluster-1 tidb Disconnected the endpoint's connection is Disconnected
 }
 
-func deleteOrphan(ctx context.Context, client *endpoint.Client, finding endpoint.Finding) error {
-	if len(finding.SafeToDelete) == 0 || finding.NodeGroup.Cluster == "" {
-		return nil // a person must decide; show finding.Remedy
+func cleanUp(ctx context.Context, client *endpoint.Client, audit *endpoint.Audit) (err error) {
+	broken := slices.DeleteFunc(slices.Clone(audit.Findings), func(f endpoint.Finding) bool {
+		return f.Kind != endpoint.FindingKindNoPrivateEndpoint && f.Kind != endpoint.FindingKindDead
+	})
+	for result := range client.DeleteFindings(ctx, broken, nil) {
+		if result.Skipped != "" {
+			fmt.Println("skipped", result.Finding.EndpointID, "because", result.Skipped)
+		}
+		err = errors.Join(err, result.Err)
 	}
-	id, err := privatelink.ParsePrivateEndpointID(finding.EndpointID)
-	if err != nil {
-		return err
-	}
-	spec := endpoint.Spec{NodeGroup: finding.NodeGroup, EndpointID: id, SubnetID: finding.SubnetID}
-	now, err := client.Get(ctx, spec, nil)
-	switch {
-	case now.State == endpoint.StateAbsent:
-		return nil // an endpoint can have several findings
-	case err != nil:
-		return err
-	case now.State != finding.State || now.Endpoint.Snapshot().Connection.ID != finding.Connection.ID:
-		return errors.New("the endpoint has changed; run the audit again")
-	case slices.Contains(finding.SafeToDelete, endpoint.OriginAzure):
-		return client.Disconnect(ctx, spec, nil)
-	}
-	return now.Endpoint.Unregister(ctx, nil) // keeps any private endpoint that has reused the name
+	return err
 }
 
 func TestListAndDeleteOrphans(t *testing.T) {
@@ -82,10 +71,8 @@ func TestListAndDeleteOrphans(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, finding := range result.Findings {
-			if err := deleteOrphan(ctx, clouds.Client, finding); err != nil {
-				t.Fatal(err)
-			}
+		if err := cleanUp(ctx, clouds.Client, result); err != nil {
+			t.Fatal(err)
 		}
 		left, err := clouds.Client.List(ctx, nil)
 		if err != nil || len(left) != 1 || !left[0].Endpoint.Snapshot().ID.Equal(clouds.Spec.ID()) {

@@ -57,6 +57,12 @@ var waitRules = []waitRule{
 		wait:   fullWait,
 		reason: "The caller has seen only a registration, so the private endpoint may be somebody else's.",
 	},
+	{
+		name:   "audited",
+		when:   func(p proposal) bool { return p.goal.Audited && p.action.Changes() && p.Begun == ActionSet{} },
+		wait:   fullWait,
+		reason: "Stale reads may hide that somebody has accepted or re-created the endpoint since the audit.",
+	},
 
 	// Creating or repairing the private endpoint.
 	{

@@ -66,6 +66,10 @@ var waitCases = map[string]map[string]struct {
 		"accept": {goal: neverSeen(Accepting()), given: unregistered},
 		"report": {goal: neverSeen(Awaiting()), given: all()},
 	},
+	"audited 2m0s": {
+		"delete":     {goal: audited(Disconnecting()), given: unregistered},
+		"unregister": {goal: audited(Disconnecting()), given: rejected},
+	},
 	"create-over-hidden 2m0s": {
 		"registered": {goal: Connecting(), given: all(goneInAzure, replaceable)},
 		"vanished":   {goal: Connecting(), given: all(nowhere, shownBefore)},
@@ -86,6 +90,7 @@ var waitCases = map[string]map[string]struct {
 		"active": {goal: Unregistering(), given: recorded("2")},
 	},
 	"unregister-orphan 0s": {
+		"audited":    {goal: audited(Disconnecting()), given: all(began(remove), goneInAzure)},
 		"deleted":    {goal: Disconnecting(), given: all(began(remove), goneInAzure)},
 		"superseded": {goal: Connecting(), given: all(replaceable, pending, pairedGone, began(create))},
 	},
@@ -194,6 +199,11 @@ var waitCases = map[string]map[string]struct {
 		"never registered":              {goal: Unregistering(), given: unregistered},
 		"unregistered":                  {goal: Unregistering(), given: all(began(unregister), unregistered, expected)},
 	},
+}
+
+func audited(g Goal) Goal {
+	g.Audited = true
+	return g
 }
 
 func neverSeen(g Goal) Goal {

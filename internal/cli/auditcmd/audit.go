@@ -18,6 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // auditView is an audit as programs get it.
@@ -54,6 +55,7 @@ func Audit(a *base.App) *cobra.Command {
 	var subscriptions, clusters []string
 	var interval time.Duration
 	var all bool
+	var deletion deleteOptions
 	return a.NewCommand(base.Command{
 		Use: "audit", Short: "Find orphaned, broken and duplicate endpoints", Args: base.EndpointArgs(0, 0),
 		Long: `Find orphaned, broken and duplicate private endpoints in Azure and TiDB Cloud.
@@ -61,29 +63,43 @@ func Audit(a *base.App) *cobra.Command {
 The audit reports private endpoints that are not registered in TiDB Cloud or no longer carry
 traffic. It also reports registrations whose private endpoint no longer exists or has a different
 IP address. Subnets with more than one endpoint for the same service are reported too. Each finding
-shows whether the endpoint is safe to delete and how to fix the problem. The audit changes nothing.
+shows whether the endpoint is safe to delete and how to fix the problem. Without --delete, the
+audit changes nothing.
 
 If you select clusters, only their endpoints are reported. An audit of all clusters also finds the
 endpoints of deleted clusters. With "-o name", only endpoints that are safe to delete are printed.
 
 Without --subscription, the audit covers your default subscription and every other subscription in
-which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
+which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.
+
+With --delete, the command lists what is safe to delete, prompts for confirmation and deletes it. In
+scripts, pass --yes. By default, it deletes only orphaned registrations and dead endpoints, because
+somebody may still be setting up an unregistered endpoint. It skips anything that has changed since
+the audit, and you can run it again after an interruption. The exit code is 3 if a selected finding
+remains because it was skipped or because you passed --dry-run.`,
 		Examples: []string{
 			"# Audit the endpoints of all clusters in one subscription", `audit --all-clusters --subscription "$SUBSCRIPTION_ID"`,
 			"# Try it on the simulator, without an account", "audit --simulator",
+			"# Delete orphaned registrations and dead endpoints, without a prompt", `audit --delete --all-clusters --subscription "$SUBSCRIPTION_ID" --yes`,
+			"# Preview the deletion of unregistered endpoints on the simulator", "audit --delete --kind NotRegistered --dry-run --simulator",
 		},
 		Flags: func(flags *pflag.FlagSet) {
 			flags.StringArrayVar(&subscriptions, "subscription", nil, "`ID` of an Azure subscription to audit (repeatable, default $"+base.EnvSubscription+")")
 			flags.StringArrayVar(&clusters, "cluster", nil, "ID or name of a `cluster` to audit (repeatable, default $"+base.EnvCluster+", or all clusters on Azure)")
 			flags.BoolVarP(&all, "all-clusters", "A", false, "Audit all clusters on Azure, even if a default cluster is set")
 			flags.DurationVar(&interval, "interval", time.Minute, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
+			deletion.addFlags(flags)
 		},
 		Check: func() error {
 			if all && len(clusters) > 0 {
 				return errors.New("--all-clusters and --cluster cannot be used together")
 			}
-			return nil
+			if deletion.on && interval < 0 {
+				return errors.New("--delete cannot be used with a negative --interval, because nothing is safe to delete without the second check")
+			}
+			return deletion.parse(a.Interactive)
 		},
+		Deletes: func() bool { return deletion.on && !deletion.dryRun },
 		CheckArgs: func(d locate.Defaults, _ []string) (err error) {
 			if len(orDefault(subscriptions, d.Subscription)) == 0 {
 				err = problem.Usagef("no subscription specified; use --subscription or set %s", base.EnvSubscription)
@@ -105,12 +121,22 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 				interval = s.Real(interval)
 			}
 			audit, err := s.Client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
+			if err == nil && deletion.on && deletion.mayBeHalfDeleted(audit) {
+				audit, err = auditLater(ctx, s, scope, interval)
+			}
 			if audit == nil {
 				return nil, err
 			}
 			audit = s.Words.Audit(audit)
 			if len(clusters) > 0 {
 				warnings = append(warnings, onlyClusters(audit, scope.ClusterIDs)...)
+			}
+			if deletion.on {
+				d, failed := deletion.run(ctx, a, s, audit, warnings)
+				if err != nil && errors.Is(failed, exit.ErrPending) {
+					return d, err // an incomplete audit is a failure
+				}
+				return d, errors.Join(err, failed)
 			}
 			endpoints := byEndpoint(audit.Findings)
 			d := auditDocument(newMender(ctx, a, s), audit, endpoints)
@@ -131,6 +157,15 @@ which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.`,
 			return d, cmp.Or(ctx.Err(), err)
 		},
 	})
+}
+
+// auditLater repeats an audit after the time that a cloud usually needs for a deletion.
+func auditLater(ctx context.Context, s *session.Session, scope endpoint.AuditScope, interval time.Duration) (*endpoint.Audit, error) {
+	s.Progress.Print("audit", "a deletion may be in progress; auditing again in 1 minute")
+	if err := pipeline.Sleep(ctx, s.Real(time.Minute)); err != nil {
+		return nil, fmt.Errorf("repeat the audit: %w", err)
+	}
+	return s.Client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
 }
 
 // orDefault returns values, or the one that the environment has if there is none.

@@ -1,0 +1,95 @@
+// Package cleanup deletes what an audit has marked as safe to delete.
+package cleanup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/audit"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fleet"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/runner"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// Result is the outcome in an endpoint.DeleteFindingsResult.
+type Result struct {
+	Effects effects.Endpoint
+	Skipped string
+	Err     error
+}
+
+// Delete implements endpoint.Client.DeleteFindings. It yields the index and the result of each finding.
+func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dryRun bool) iter.Seq2[int, Result] {
+	return func(yield func(int, Result) bool) {
+		var failed error // the first one, for the span
+		ctx, end := c.StartSpan(ctx, "Client.DeleteFindings")
+		defer end(&failed)
+		report := func(t *target, result Result) bool {
+			failed = cmp.Or(failed, result.Err)
+			for _, i := range t.indexes {
+				if !yield(i, result) {
+					return false
+				}
+			}
+			return true
+		}
+
+		var ready []*target
+		hosts := audit.NewHostCheck(c.Client, findings)
+		for _, t := range targetsOf(findings) {
+			err := t.check()
+			if err == nil && !dryRun {
+				err = t.checkHost(ctx, hosts)
+			}
+			if err == nil && !dryRun {
+				ready = append(ready, t)
+			} else if !report(t, resultOf(effects.Endpoint{}, err)) {
+				return
+			}
+		}
+		for _, batch := range batches(ready) {
+			removals := make([]fleet.Removal, len(batch))
+			for i, t := range batch {
+				removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal()}
+			}
+			ctx, record := effects.NewContext(ctx)
+			for i, err := range fleet.RemoveAll(ctx, c, removals) {
+				if !report(batch[i], resultOf(record.Of(batch[i].spec.EndpointID), err)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// resultOf reports an endpoint that fails the ownership check or a check of this package as skipped.
+func resultOf(did effects.Endpoint, err error) Result {
+	if errors.Is(err, failure.ErrMismatch) {
+		return Result{Effects: did, Skipped: errs.Found(err)}
+	}
+	return Result{Effects: did, Err: err}
+}
+
+// batches splits targets so that no batch has an endpoint ID twice. An ID can have orphaned registrations in
+// several node groups. They go first, because they would cast doubt on who owns the private endpoint.
+func batches(targets []*target) (all [][]*target) {
+	earlier := map[string]int{}
+	for _, inAzure := range []bool{false, true} {
+		for _, t := range targets {
+			if t.Marks(failure.OriginAzure) != inAzure {
+				continue
+			}
+			n := earlier[t.spec.Key()]
+			if n == len(all) {
+				all = append(all, nil)
+			}
+			all[n] = append(all[n], t)
+			earlier[t.spec.Key()]++
+		}
+	}
+	return all
+}

@@ -1,0 +1,120 @@
+package cleanup
+
+import (
+	"context"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/audit"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// target is one deletion. Several findings can ask for it, such as Dead and Duplicate.
+type target struct {
+	audit.Finding
+	indexes []int      // of the findings
+	spec    model.Spec // set by check
+}
+
+func targetsOf(findings []audit.Finding) (targets []*target) {
+	type key struct {
+		endpoint, networkInterface, registration string
+		inAzure, inTiDBCloud                     bool
+	}
+	known := map[key]*target{}
+	for i, f := range findings {
+		k := key{strings.ToLower(f.EndpointID), f.NetworkInterfaceID, f.Connection.ID, f.Marks(failure.OriginAzure), f.Marks(failure.OriginTiDBCloud)}
+		if known[k] == nil {
+			known[k] = &target{Finding: f}
+			targets = append(targets, known[k])
+		}
+		known[k].indexes = append(known[k].indexes, i)
+	}
+	return targets
+}
+
+// check returns an error if the finding itself rules out a deletion.
+func (t *target) check() error {
+	if !t.Marks(failure.OriginAzure) && !t.Marks(failure.OriginTiDBCloud) {
+		return t.skip("the audit did not mark it as safe to delete")
+	}
+	id, err := privatelink.ParsePrivateEndpointID(t.EndpointID)
+	if err != nil {
+		return errs.Wrap(errs.OpDisconnect, "", err)
+	}
+	t.spec = model.Spec{NodeGroup: t.NodeGroup, EndpointID: id, SubnetID: t.SubnetID}
+	if t.Marks(failure.OriginAzure) && !t.connectsToTiDBCloud() {
+		return t.skip("it connects to " + t.ServiceID + ", which might not be a service of TiDB Cloud")
+	}
+	if t.clusterKnown() || t.Marks(failure.OriginTiDBCloud) {
+		return t.NodeGroup.Validate()
+	}
+	return nil
+}
+
+func (t *target) clusterKnown() bool { return t.NodeGroup != model.NodeGroupID{} }
+
+// connectsToTiDBCloud reports whether more than a resemblance links the private endpoint to TiDB Cloud.
+func (t *target) connectsToTiDBCloud() bool {
+	service, err := privatelink.ParsePrivateLinkServiceID(t.ServiceID)
+	if err != nil {
+		// An alias contains only the name of a service, and anybody can choose the same name.
+		return t.Connection.ID != ""
+	}
+	// The audit recognizes the service of a deleted cluster by its subscription. That proves nothing if the
+	// subscription also contains the caller's own resources.
+	return t.clusterKnown() || !strings.EqualFold(service.SubscriptionID, t.spec.EndpointID.SubscriptionID)
+}
+
+// checkHost returns an error if the registration's host name may work again.
+func (t *target) checkHost(ctx context.Context, hosts *audit.HostCheck) error {
+	change, err := hosts.Change(ctx, t.Finding)
+	if change != "" {
+		return t.changed(change)
+	}
+	return errs.Wrap("check the host name of", t.EndpointID, err)
+}
+
+func (t *target) goal() decide.Goal {
+	goal := decide.CleaningUp()
+	if t.Marks(failure.OriginAzure) {
+		goal = decide.Disconnecting()
+	}
+	goal.Rules = t.next
+	goal.Audited = true
+	return goal
+}
+
+// next returns the next action of a removal that is limited to what the finding describes.
+func (t *target) next(spec model.Spec, now decide.Situation) (model.Action, error) {
+	marked := now
+	if !t.Marks(failure.OriginTiDBCloud) || now.Endpoint.Connection.Status.Acceptable() {
+		marked.Endpoint.Connection = model.Connection{} // a DISCOVERED entry disappears with its endpoint
+	}
+	rules := decide.Unregistering().Rules
+	if t.Marks(failure.OriginAzure) && now.Verdict(spec).Exists {
+		rules = decide.Disconnecting().Rules
+	}
+	action, err := rules(spec, marked)
+	if err == nil && !action.Changes() {
+		return action, nil
+	}
+	if change := t.Change(now.Service, now.Endpoint); change != "" {
+		return model.ActionNone, t.changed(change)
+	}
+	if !t.clusterKnown() && now.Elsewhere.ID != "" {
+		return model.ActionNone, t.skip("it is registered with " + now.Elsewhere.NodeGroup.String())
+	}
+	return action, err
+}
+
+func (t *target) changed(change string) error {
+	return t.skip("it has changed since the audit: " + change)
+}
+
+func (t *target) skip(reason string) error {
+	return &failure.Error{Op: errs.OpDisconnect, Resource: t.EndpointID, Found: reason, Err: failure.ErrMismatch}
+}

@@ -1,0 +1,177 @@
+package auditcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// deletableKinds are the kinds of findings that can be safe to delete.
+var deletableKinds = []endpoint.FindingKind{
+	endpoint.FindingKindNoPrivateEndpoint, endpoint.FindingKindDead, endpoint.FindingKindNotRegistered, endpoint.FindingKindDuplicate,
+}
+
+const deletableKindNames = "NoPrivateEndpoint, Dead, NotRegistered or Duplicate"
+
+// deleteOptions are --delete and the flags that require it.
+type deleteOptions struct {
+	on, yes, dryRun        bool
+	kindFlag, endpointFlag []string
+
+	kinds     []endpoint.FindingKind
+	endpoints map[string]bool // by lowercase resource ID; empty for all
+}
+
+func (o *deleteOptions) addFlags(flags *pflag.FlagSet) {
+	flags.BoolVar(&o.on, "delete", false, "Delete the endpoints and registrations that are safe to delete")
+	flags.StringArrayVar(&o.kindFlag, "kind", nil, "With --delete, the `kind` of finding to delete: "+deletableKindNames+" (repeatable, default NoPrivateEndpoint,Dead)")
+	flags.StringArrayVar(&o.endpointFlag, "endpoint", nil, "With --delete, delete only the endpoint with this resource `ID` (repeatable)")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "With --delete, show what would be deleted without deleting it")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "With --delete, do not prompt for confirmation")
+}
+
+// parse checks the flags, and sets kinds and endpoints.
+func (o *deleteOptions) parse(interactive bool) (err error) {
+	if !o.on {
+		if o.yes || o.dryRun || len(o.kindFlag)+len(o.endpointFlag) > 0 {
+			return errors.New("--kind, --endpoint, --dry-run and --yes require --delete")
+		}
+		return nil
+	}
+	if o.kinds, err = parseKinds(o.kindFlag); err != nil {
+		return err
+	}
+	o.endpoints = map[string]bool{}
+	for _, text := range o.endpointFlag {
+		id, err := privatelink.ParsePrivateEndpointID(failure.Pasted(text))
+		if err != nil {
+			return problem.InArgument("--endpoint", err)
+		}
+		o.endpoints[inventory.Key(id)] = true
+	}
+	if !o.dryRun && !o.yes && !interactive {
+		return errors.New("cannot prompt for confirmation: not a terminal; pass --yes to delete the endpoints, or --dry-run to preview the deletion")
+	}
+	return nil
+}
+
+func parseKinds(values []string) (kinds []endpoint.FindingKind, _ error) {
+	if len(values) == 0 {
+		// The other kinds can be endpoints that somebody is still setting up.
+		return []endpoint.FindingKind{endpoint.FindingKindNoPrivateEndpoint, endpoint.FindingKindDead}, nil
+	}
+	for name := range strings.SplitSeq(strings.Join(values, ","), ",") {
+		i := slices.IndexFunc(deletableKinds, func(kind endpoint.FindingKind) bool { return strings.EqualFold(string(kind), failure.Pasted(name)) })
+		if i < 0 {
+			return nil, fmt.Errorf("invalid --kind %q: use %s", name, deletableKindNames)
+		}
+		kinds = append(kinds, deletableKinds[i])
+	}
+	return kinds, nil
+}
+
+// selectFindings returns one selected finding for each deletion, and warnings about what the flags leave out.
+func (o *deleteOptions) selectFindings(all []endpoint.Finding) (selected []endpoint.Finding, warnings []string) {
+	otherKinds := 0
+	found := map[string]bool{}
+	for _, e := range byEndpoint(all) {
+		key := strings.ToLower(e.id)
+		found[key] = true
+		if len(o.endpoints) > 0 && !o.endpoints[key] {
+			continue
+		}
+		findings := slices.DeleteFunc(e.findings, func(f endpoint.Finding) bool { return !slices.Contains(o.kinds, f.Kind) })
+		if len(findings) == 0 {
+			otherKinds++
+		}
+		selected = append(selected, slices.CompactFunc(findings, func(a, b endpoint.Finding) bool { return a.Connection.ID == b.Connection.ID })...)
+	}
+	for key := range o.endpoints {
+		if !found[key] {
+			warnings = append(warnings, "the audit has no finding for "+key)
+		}
+	}
+	slices.Sort(warnings)
+	if otherKinds > 0 {
+		warnings = append(warnings, fmt.Sprintf("omitted %s with findings that --kind does not select; to see them, run the audit without --delete", problem.Counted(otherKinds, "endpoint")))
+	}
+	return selected, warnings
+}
+
+// mayBeHalfDeleted reports whether a cloud may still be carrying out a deletion of an interrupted run. The
+// audit does not mark such an endpoint as safe until that operation has ended.
+func (o *deleteOptions) mayBeHalfDeleted(audit *endpoint.Audit) bool {
+	selected, _ := o.selectFindings(audit.Findings)
+	return slices.ContainsFunc(selected, func(f endpoint.Finding) bool {
+		return len(f.SafeToDelete) == 0 && (f.Kind == endpoint.FindingKindDead || f.State == endpoint.StateDeleting)
+	})
+}
+
+// run deletes the selected findings of an audit. It prints warnings first, because they can affect the answer.
+func (o *deleteOptions) run(ctx context.Context, a *base.App, s *session.Session, audit *endpoint.Audit, warnings []string) (*output.Document, error) {
+	findings, omitted := o.selectFindings(audit.Findings)
+	for _, warning := range slices.Concat(warnings, omitted) {
+		s.Warn(warning)
+	}
+	report := deletionReport{words: s.Words, planned: true, results: make([]endpoint.DeleteFindingsResult, len(findings))}
+	for result := range s.Client.DeleteFindings(ctx, findings, &endpoint.DeleteFindingsOptions{DryRun: true}) {
+		report.results[result.Index] = result
+	}
+	if o.dryRun || report.count(resultPlanned) == 0 {
+		return report.document(), report.err(ctx)
+	}
+	if err := o.confirm(ctx, a, s, report); err != nil {
+		return nil, err
+	}
+
+	s.Progress.Count(report.count(resultPlanned), "deleted")
+	report.planned = false
+	for result := range s.Client.DeleteFindings(ctx, findings, nil) {
+		report.results[result.Index] = result
+		if result.Skipped == "" {
+			s.Progress.Counted(result.Err == nil)
+		}
+	}
+	s.Progress.Total()
+	return report.document(), report.err(ctx)
+}
+
+// confirm shows the planned deletions, and prompts unless --yes is set.
+func (o *deleteOptions) confirm(ctx context.Context, a *base.App, s *session.Session, plan deletionReport) error {
+	if o.yes && (a.Quiet || a.Output == output.FormatJSON) { // programs parse the lines on stderr
+		return nil
+	}
+	s.Progress.Stop()
+	if d := plan.document(); a.Width > 0 && !a.Wide {
+		_, _ = io.WriteString(a.Log, output.Fitted(d.Rows, a.Width, false))
+	} else {
+		d.Table(a.Log)
+	}
+	if o.yes {
+		return nil
+	}
+	answer, err := a.Ask(ctx, fmt.Sprintf("Delete %s? [y/N] ", problem.Counted(plan.count(resultPlanned), "endpoint")))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
+		return nil
+	}
+	_, _ = io.WriteString(a.Log, "Canceled. Nothing was deleted.\n")
+	return exit.ErrPending
+}
