@@ -36,7 +36,7 @@ func TestRealExamples(t *testing.T) {
 				}
 				filled := strings.NewReplacer("prod", "cluster-1", `"$SUBNET_ID"`, subnet, `"$SUBSCRIPTION_ID"`, subscription).Replace(strings.Join(line, " "))
 				want := exit.Done
-				if line[0] == "audit" {
+				if line[0] == "audit" && line[1] != "--delete" {
 					want = exit.Pending // the endpoint "forgotten"
 				}
 				if r := call(t.Context(), nil, "", append(strings.Fields(filled), state)...); r.code != want {
