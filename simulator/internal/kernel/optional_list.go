@@ -1,6 +1,9 @@
 package kernel
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"reflect"
+)
 
 // Listed is a list in a request body for which being absent differs from being empty or null.
 type Listed[B any] struct {
@@ -13,3 +16,5 @@ func (l *Listed[B]) UnmarshalJSON(text []byte) error {
 	l.Sent = true
 	return json.Unmarshal(text, &l.Values)
 }
+
+func (*Listed[B]) sliceType() reflect.Type { return reflect.TypeFor[[]B]() }

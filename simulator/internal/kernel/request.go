@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"bytes"
 	"encoding/json"
 	"net/url"
 	"strconv"
@@ -133,5 +134,15 @@ func Encode(value any) []byte {
 	if err != nil {
 		return strconv.AppendQuote(nil, "simulator: cannot encode a response: "+err.Error())
 	}
-	return body
+	return escapeReplacementCharacter(body)
+}
+
+// escapeReplacementCharacter writes each U+FFFD in JSON text as an escape sequence. encoding/json puts
+// that character in place of invalid UTF-8, and only Go versions before 1.27 escape it.
+func escapeReplacementCharacter(text []byte) []byte {
+	character := []byte("\ufffd")
+	if !bytes.Contains(text, character) {
+		return text
+	}
+	return bytes.ReplaceAll(text, character, []byte(`\ufffd`))
 }
