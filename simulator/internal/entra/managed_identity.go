@@ -17,6 +17,11 @@ const machinePath = "/metadata/identity/oauth2/token"
 // the simulator's process reach it there.
 const imds = "http://169.254.169.254"
 
+// uncachedLifetime is the longest lifetime that the instance metadata service reports. MSAL for Go
+// shares a managed identity's token across the whole process while it has five minutes left, so one
+// simulator would receive the token of another.
+const uncachedLifetime = 4 * time.Minute
+
 // machineToken issues a token to a managed identity. A virtual machine needs only the Metadata
 // header. An App Service, whose endpoint other processes can use, must send the identity's
 // client secret in the X-IDENTITY-HEADER header.
@@ -35,6 +40,9 @@ func (s *State) machineToken(now time.Time, r *kernel.Request) kernel.Reply {
 		}
 		value, lifetime, _ := s.IssueToken(now, p.ClientID, resource)
 		s.Tokens[TokenSignature(value)].Home = r.BaseURL
+		if r.BaseURL == imds {
+			lifetime = min(lifetime, uncachedLifetime)
+		}
 		// By the clock of the client, which need not be the simulated one.
 		seconds := strconv.Itoa(kernel.CeilSeconds(lifetime))
 		return reply(200, "GET managed identity token", map[string]any{
