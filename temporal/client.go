@@ -20,6 +20,7 @@ import (
 //
 // A running workflow responds only through a worker, so pass a context with a deadline. After a
 // timeout, the error reports whether workers are missing, poll another task queue or are slow.
+// A call that meets a failed workflow task, or a Query that times out, is retried for up to 30 seconds.
 // If the workflow rejects a call, the error matches a code and a sentinel of package endpoint.
 // Status and Members read a closed workflow from its history and need no worker.
 type Client struct {
@@ -112,19 +113,22 @@ func (c *Client) start(ctx context.Context, key string, config Config, specs []e
 		}
 	}
 	input.Config = input.Config.changed(config)
-	start := c.temporal.NewWithStartWorkflowOperation(client.StartWorkflowOptions{
-		ID: id, TaskQueue: c.queue, StaticSummary: "Private endpoints of the TiDB Cloud API key " + key,
-		WorkflowIDConflictPolicy: enumspb.WORKFLOW_ID_CONFLICT_POLICY_USE_EXISTING,
-	}, WorkflowName, input)
-	handle, err := c.temporal.UpdateWithStartWorkflow(ctx, client.UpdateWithStartWorkflowOptions{
-		StartWorkflowOperation: start,
-		UpdateOptions: client.UpdateWorkflowOptions{
-			WorkflowID: id, UpdateName: UpdateSet, Args: []any{specs, config}, WaitForStage: client.WorkflowUpdateStageCompleted,
-		},
+	err = retry(ctx, taskFailed, func() error {
+		start := c.temporal.NewWithStartWorkflowOperation(client.StartWorkflowOptions{
+			ID: id, TaskQueue: c.queue, StaticSummary: "Private endpoints of the TiDB Cloud API key " + key,
+			WorkflowIDConflictPolicy: enumspb.WORKFLOW_ID_CONFLICT_POLICY_USE_EXISTING,
+		}, WorkflowName, input)
+		handle, err := c.temporal.UpdateWithStartWorkflow(ctx, client.UpdateWithStartWorkflowOptions{
+			StartWorkflowOperation: start,
+			UpdateOptions: client.UpdateWorkflowOptions{
+				WorkflowID: id, UpdateName: UpdateSet, Args: []any{specs, config}, WaitForStage: client.WorkflowUpdateStageCompleted,
+			},
+		})
+		if err != nil {
+			return err
+		}
+		return handle.Get(ctx, nil)
 	})
-	if err == nil {
-		err = handle.Get(ctx, nil)
-	}
 	return c.explain(ctx, key, err)
 }
 
@@ -179,12 +183,16 @@ func (c *Client) Resume(ctx context.Context, key string) error {
 
 func (c *Client) update(ctx context.Context, key, name string, arguments ...any) error {
 	for {
-		handle, err := c.temporal.UpdateWorkflow(ctx, client.UpdateWorkflowOptions{
+		options := client.UpdateWorkflowOptions{
 			WorkflowID: WorkflowID(key), UpdateID: newUpdateID(), UpdateName: name, Args: arguments, WaitForStage: client.WorkflowUpdateStageCompleted,
-		})
-		if err == nil {
-			err = handle.Get(ctx, nil)
 		}
+		err := retry(ctx, taskFailed, func() error {
+			handle, err := c.temporal.UpdateWorkflow(ctx, options)
+			if err != nil {
+				return err
+			}
+			return handle.Get(ctx, nil)
+		})
 		if !unordered(err) {
 			return c.explain(ctx, key, err)
 		}
@@ -250,8 +258,12 @@ func (c *Client) Members(ctx context.Context, key string, filter *MembersFilter)
 // the workflow is closed, query returns its last run instead.
 func (c *Client) query(ctx context.Context, key string, result any, name string, arguments ...any) (*closedRun, error) {
 	for {
-		response, err := c.temporal.QueryWorkflowWithOptions(ctx, &client.QueryWorkflowWithOptionsRequest{
-			WorkflowID: WorkflowID(key), QueryType: name, Args: arguments, QueryRejectCondition: enumspb.QUERY_REJECT_CONDITION_NOT_OPEN,
+		var response *client.QueryWorkflowWithOptionsResponse
+		err := retry(ctx, transientQueryError, func() (err error) {
+			response, err = c.temporal.QueryWorkflowWithOptions(ctx, &client.QueryWorkflowWithOptionsRequest{
+				WorkflowID: WorkflowID(key), QueryType: name, Args: arguments, QueryRejectCondition: enumspb.QUERY_REJECT_CONDITION_NOT_OPEN,
+			})
+			return err
 		})
 		if err != nil {
 			return nil, c.explain(ctx, key, err)

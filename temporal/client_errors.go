@@ -7,7 +7,6 @@ import (
 	"time"
 
 	enumspb "go.temporal.io/api/enums/v1"
-	"go.temporal.io/api/serviceerror"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
@@ -21,15 +20,10 @@ const (
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.
 // It restores the code of a rejected Update, and returns other errors unchanged.
 func (c *Client) explain(ctx context.Context, key string, err error) error {
-	var (
-		notReady *serviceerror.WorkflowNotReady
-		failed   *serviceerror.QueryFailed
-		late     *serviceerror.DeadlineExceeded
-	)
 	switch {
-	case errors.As(err, &notReady), errors.As(err, &failed):
+	case taskFailed(err):
 		return &endpoint.Error{Op: opContact, Resource: key, Found: "the workflow is stuck: " + err.Error(), Remedy: stuckRemedy, Err: errors.Join(endpoint.CodeNotReady, err)}
-	case errors.As(err, &late), errors.Is(err, context.DeadlineExceeded):
+	case timedOut(err):
 		return c.explainTimeout(ctx, key, err)
 	}
 	return fromRejection(err)
@@ -57,7 +51,7 @@ func (c *Client) explainTimeout(ctx context.Context, key string, err error) erro
 	case polled.IsZero():
 		explained.Found = fmt.Sprintf("the workflow is on the task queue %q, which no worker is polling, but the client uses %q", queue, c.queue)
 		explained.Remedy = "terminate the workflow and call Set to move it to the client's task queue"
-	case tries > 1:
+	case tries > 2: // one failure can be transient
 		explained.Found = fmt.Sprintf("the workflow is stuck: its task has failed or timed out %d times", tries-1)
 		explained.Remedy = stuckRemedy
 	default:

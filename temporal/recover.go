@@ -107,10 +107,13 @@ func (c *Client) queryStateOf(ctx context.Context, key, runID string, decodeErr 
 	var state State
 	var status Status
 	for name, result := range map[string]any{queryState: &state, QueryStatus: &status} {
-		value, err := c.temporal.QueryWorkflow(ctx, WorkflowID(key), runID, name)
-		if err == nil {
-			err = value.Get(result)
-		}
+		err := retry(ctx, timedOut, func() error {
+			value, err := c.temporal.QueryWorkflow(ctx, WorkflowID(key), runID, name)
+			if err != nil {
+				return err
+			}
+			return value.Get(result)
+		})
 		if err != nil {
 			return nil, &endpoint.Error{
 				Op: opRecover, Resource: key, Err: errors.Join(decodeErr, err),

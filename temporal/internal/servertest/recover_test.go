@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -91,10 +92,13 @@ func TestRecoverStuckWorkflow(t *testing.T) {
 	w.failTasks(ctx)
 
 	w.fleets = temporal.NewClient(w.temporal, queue, nil)
-	_, membersErr := w.fleets.Members(ctx, key, nil)
-	for call, err := range map[string]error{
-		"Members": membersErr, "checkFleet": checkFleet(ctx, w.fleets, key, 0), "Set": w.fleets.Set(ctx, key, specs[4]),
-	} {
+	var membersErr, checkErr, setErr error
+	var calls sync.WaitGroup // each call retries for 30 seconds
+	calls.Go(func() { _, membersErr = w.fleets.Members(ctx, key, nil) })
+	calls.Go(func() { checkErr = checkFleet(ctx, w.fleets, key, 0) })
+	calls.Go(func() { setErr = w.fleets.Set(ctx, key, specs[4]) })
+	calls.Wait()
+	for call, err := range map[string]error{"Members": membersErr, "checkFleet": checkErr, "Set": setErr} {
 		if err == nil || !strings.Contains(err.Error(), "terminate the workflow and call Set") {
 			t.Errorf("%s while tasks fail: %v", call, err)
 		}
