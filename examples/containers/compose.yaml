@@ -12,6 +12,7 @@ services:
       - shared:/shared:ro
       - ../..:/src
     working_dir: /src
-    command: sh -c 'go install ./cmd/tidbprivatelink && . /shared/sim.env && tidbprivatelink connect orders --subnet "$$AZURE_SUBNET_ID"'
+    # Git rejects a clone that another user owns, and the container runs as root.
+    command: sh -c 'go install -buildvcs=false ./cmd/tidbprivatelink && . /shared/sim.env && tidbprivatelink connect orders --subnet "$$AZURE_SUBNET_ID"'
 volumes:
   shared:
