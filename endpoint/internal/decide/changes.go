@@ -16,10 +16,10 @@ type Changes struct {
 	// Checked is the [InterfaceKey] of the private endpoint that the run had read when it deleted the
 	// endpoint or its registration.
 	Checked string `json:",omitempty"`
-	// Unproven means that the reads after the deletion may hide that it failed, so its success must be
+	// DeletionInDoubt means that the reads after the deletion may hide that it failed, so its success must be
 	// confirmed. A stale read can be older than a Pending or re-created endpoint, and only one read
 	// follows the deletion of an endpoint that has no registration.
-	Unproven bool `json:",omitempty"`
+	DeletionInDoubt bool `json:"Unproven,omitempty"`
 	// Succeeded means that Azure's operation has proved the deletion. See [Goal.TrustsOperation].
 	Succeeded bool `json:"-"`
 	// ConfirmedMissing means that Azure showed no private endpoint while the run confirmed the deletion of
@@ -105,7 +105,7 @@ func (c *Changes) BeginDelete(now Situation) {
 	c.Orphaned = e.Connection.ID
 	c.Checked = InterfaceKey(e)
 	c.Succeeded = false
-	c.Unproven = pending || mayBeRecreated || !e.Connection.Status.Registered()
+	c.DeletionInDoubt = pending || mayBeRecreated || !e.Connection.Status.Registered()
 	c.Begin(model.ActionDeleteEndpoint)
 }
 
@@ -113,12 +113,12 @@ func (c *Changes) BeginDelete(now Situation) {
 func (c *Changes) AllowRetry(action model.Action) { c.Begun.set(action, false) }
 
 // DoubtDeletion records that reads must confirm the success of the run's deletion.
-func (c *Changes) DoubtDeletion() { c.Unproven = true }
+func (c *Changes) DoubtDeletion() { c.DeletionInDoubt = true }
 
 // ProveDeletion records that Azure has reported the success of the run's deletion.
 func (c *Changes) ProveDeletion() {
 	c.Succeeded = true
-	c.Unproven = false
+	c.DeletionInDoubt = false
 }
 
 // ExpectRegistration records that one list without a registration is not enough for Unregister.
@@ -139,7 +139,7 @@ func (c *Changes) NoteFailure(err error, resumable bool) {
 // will show which. Otherwise, reads have already confirmed that it is missing.
 func (m *Memory) NoteNothingToDelete() {
 	m.Begun.Remove = !m.Shown
-	m.Unproven = m.Unproven || m.Shown
+	m.DeletionInDoubt = m.DeletionInDoubt || m.Shown
 }
 
 // NoteDeletion records a deletion that a cloud has not rejected. If err is not nil, its outcome is unknown.
@@ -160,7 +160,7 @@ func (s *State) NoteSent(g Goal, action model.Action, retried bool) {
 		s.MayBeRegistered = true
 		s.Begun.Unregister = false
 	case unsure:
-		s.Unproven = true
+		s.DeletionInDoubt = true
 	case (action == model.ActionCreateEndpoint || action == model.ActionAccept) && s.Begun.Has(action):
 		s.Deleted = ActionSet{} // any replacement is complete
 	}

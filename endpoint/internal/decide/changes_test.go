@@ -51,7 +51,7 @@ func TestWhatProvesADeletion(t *testing.T) {
 		_, now := given(test.given)
 		operation := Disconnecting().TrustsOperation(now)
 		now.BeginDelete(now)
-		if oneRead := !now.Unproven; oneRead != test.oneRead || operation != test.operation {
+		if oneRead := !now.DeletionInDoubt; oneRead != test.oneRead || operation != test.operation {
 			t.Errorf("%s: one read %t, the operation %t; want %t, %t", name, oneRead, operation, test.oneRead, test.operation)
 		}
 	}
@@ -67,7 +67,7 @@ func TestNoteSent(t *testing.T) {
 		deleted bool
 	}{
 		"unregistration":        {Disconnecting(), unregister, false, Changes{Begun: ActionSet{Unregister: true}}, true},
-		"retried by a removal":  {Disconnecting(), unregister, true, Changes{Begun: ActionSet{Unregister: true}, Unproven: true}, true},
+		"retried by a removal":  {Disconnecting(), unregister, true, Changes{Begun: ActionSet{Unregister: true}, DeletionInDoubt: true}, true},
 		"retried by Unregister": {Unregistering(), unregister, true, Changes{MayBeRegistered: true}, true},
 		"creation":              {Connecting(), create, false, Changes{Begun: ActionSet{Create: true}}, false},
 		"retried acceptance":    {Connecting(), accept, true, Changes{Begun: ActionSet{Accept: true}}, false},

@@ -115,7 +115,7 @@ func (g Goal) TrustsOperation(now Situation) bool {
 // seen that there was no registration to delete.
 func (s Situation) removalProven() bool {
 	onlyDiscovered := s.Orphaned != "" && !s.JustAccepted // the entry has disappeared with the endpoint
-	return s.Succeeded && !s.Unproven && onlyDiscovered
+	return s.Succeeded && !s.DeletionInDoubt && onlyDiscovered
 }
 
 // undiscovered reports whether a cloud has yet to notice the endpoint that the run has created. Either

@@ -74,11 +74,11 @@ func (p proposal) awaitsHost() bool {
 // deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.
 func (p proposal) deletedEverything() bool {
 	azureDone := p.Begun.Remove || p.goal.RegistrationOnly
-	return azureDone && p.Begun.Unregister && !p.Unproven
+	return azureDone && p.Begun.Unregister && !p.DeletionInDoubt
 }
 
 // deletedLeftover reports whether the run has deleted the registration of a private endpoint that it had
 // confirmed to be missing, and does not doubt that deletion.
 func (p proposal) deletedLeftover() bool {
-	return p.ConfirmedMissing && p.Begun.Unregister && !p.Unproven
+	return p.ConfirmedMissing && p.Begun.Unregister && !p.DeletionInDoubt
 }

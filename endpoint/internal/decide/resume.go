@@ -83,7 +83,7 @@ func (m Memory) AfterFailure(err error, t Timing, now time.Time) Memory {
 	next.Begun = ActionSet{Remove: m.Begun.Remove, Unregister: m.Begun.Unregister}
 	next.Orphaned = m.Orphaned
 	next.Checked = m.Checked
-	next.Unproven = m.Unproven
+	next.DeletionInDoubt = m.DeletionInDoubt
 	if m.Doubt.Confirmed(t.ConfirmAfter, now) {
 		next.Doubt = m.Doubt.Settled()
 	}

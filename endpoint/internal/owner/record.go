@@ -74,5 +74,8 @@ func (o Record) RemovalSpec(current model.Spec) model.Spec {
 
 // AtGroupOf reports whether the endpoint is known to be at the node group of a spec.
 func (o Record) AtGroupOf(spec model.Spec) bool {
-	return spec.NodeGroup.Cluster != "" && spec.SameGroup(o.Spec.NodeGroup) && (spec.NodeGroup.ID != "" || o.Default)
+	if spec.NodeGroup.Cluster == "" || !spec.SameGroup(o.Spec.NodeGroup) {
+		return false
+	}
+	return spec.NodeGroup.ID != "" || o.Default
 }

@@ -35,7 +35,7 @@ func (r Result) migrate(confirmAfter time.Duration) reconcileState {
 		}
 	}
 	m := decide.Memory{
-		Started: !r.Since.IsZero(), Unchecked: old.Unchecked, Action: r.Action, Awaited: r.Action, Since: r.Since,
+		Started: !r.Since.IsZero(), RoleUnchecked: old.Unchecked, Action: r.Action, Awaited: r.Action, Since: r.Since,
 		Held:    r.Action == model.ActionWaitForService && r.Service.Ready(), // there is no other reason to wait for it then
 		Changes: changes, Doubt: doubt, Refused: refused,
 	}

@@ -20,7 +20,7 @@ func (r *Run) needsAuthorization() bool {
 	}
 	e := r.endpoint.Snapshot()
 	unlisted := r.goal.Removes && e.ProvisioningState != "" && !r.state.Begun.Unregister && !r.state.ReadOnly // a stale list may omit its registration
-	return r.state.Unchecked || unlisted || !e.Connection.Status.Acceptable()
+	return r.state.RoleUnchecked || unlisted || !e.Connection.Status.Acceptable()
 }
 
 // authorize returns an error unless TiDB Cloud confirms that the API key may change registrations. A
@@ -32,10 +32,10 @@ func (r *Run) authorize(ctx context.Context) error {
 	if r.state.ReadOnly = errors.Is(refusal, failure.ErrPermission) && r.goal.Removes && e.Connection.Status.Acceptable(); r.state.ReadOnly {
 		return nil
 	}
-	if errors.Is(refusal, failure.ErrPermission) || r.state.Unchecked && errs.QuotaExceeded(refusal) {
+	if errors.Is(refusal, failure.ErrPermission) || r.state.RoleUnchecked && errs.QuotaExceeded(refusal) {
 		err = refusal // any other rejection comes after the role check
 	}
-	r.state.Unchecked = r.state.Unchecked && err != nil
+	r.state.RoleUnchecked = r.state.RoleUnchecked && err != nil
 	if r.goal.Removes {
 		return errs.Wrap(errs.OpDisconnect, e.ID.String(), err)
 	}
