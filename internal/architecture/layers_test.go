@@ -92,7 +92,7 @@ func TestOnlyDecideRecordsChanges(t *testing.T) {
 	for _, name := range slices.Concat(layers...) {
 		protected := fieldsOf("Changes", "History", "Memory")
 		if name == "runner" {
-			protected = append(fieldsOf("Changes", "History"), "Unsure", "Action")
+			protected = append(fieldsOf("Changes", "History"), "MaybeSent", "Action")
 		}
 		files, info := typeCheck(t, name)
 		var writes []string

@@ -37,7 +37,7 @@ func (s Situation) showsRecorded() bool { return s.Endpoint.Connection.ID == s.R
 
 // clusterMissing reports whether the read has no list of registrations, because TiDB Cloud did not find
 // the cluster, its node group or its service.
-func (o Observation) clusterMissing() bool { return o.ServiceGone || o.Unlisted }
+func (o Observation) clusterMissing() bool { return o.ServiceGone || o.NodeGroupMissing }
 
 // LacksPrerequisite reports whether the run is about to reject a spec that refers to a missing resource,
 // before anything has started.

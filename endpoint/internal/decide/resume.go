@@ -10,21 +10,21 @@ import (
 func (m *Memory) Interrupt() {
 	if m.Started && m.Action.Changes() {
 		m.AllowRetry(m.Action)
-		m.Unsure = true
+		m.MaybeSent = true
 	}
 }
 
 // RequireRecheck records that the run's action may already have been carried out, so a read must precede it.
-func (m *Memory) RequireRecheck() { m.Unsure = m.Started }
+func (m *Memory) RequireRecheck() { m.MaybeSent = m.Started }
 
 // NoteRecheck records the read that precedes a change. A failed read does not count.
-func (m *Memory) NoteRecheck() { m.Unsure = m.Unsure && m.ReadFailed() }
+func (m *Memory) NoteRecheck() { m.MaybeSent = m.MaybeSent && m.ReadFailed() }
 
 // Suspend returns the memory for a later call that reads the outcome of action before it changes anything.
 // The caller counts failed reads across calls, and passes the count to [Memory.Resume].
 func (m Memory) Suspend(action model.Action) Memory {
 	m.Action = action
-	m.Unsure = false
+	m.MaybeSent = false
 	m.Trouble = Doubt{}
 	return m
 }

@@ -14,7 +14,7 @@ func TestInterrupt(t *testing.T) {
 	for name, test := range map[string]struct {
 		given, want Memory
 	}{
-		"change":     {Memory{Started: true, Action: remove, Changes: sent}, Memory{Started: true, Action: remove, Unsure: true}},
+		"change":     {Memory{Started: true, Action: remove, Changes: sent}, Memory{Started: true, Action: remove, MaybeSent: true}},
 		"read":       {Memory{Started: true, Action: model.ActionConfirm}, Memory{Started: true, Action: model.ActionConfirm}},
 		"first read": {Memory{Action: remove, Changes: sent}, Memory{Action: remove, Changes: sent}},
 	} {

@@ -148,7 +148,7 @@ var waitCases = map[string]map[string]struct {
 	"delete 2m0s": {
 		"saved run":          {goal: Disconnecting(), given: all(failed, saved)},
 		"alias":              {goal: Disconnecting(), given: all(failed, pending, byAlias)},
-		"node group missing": {goal: Disconnecting(), given: all(unregistered, recorded("3")), outcome: Outcome{Unlisted: true}},
+		"node group missing": {goal: Disconnecting(), given: all(unregistered, recorded("3")), outcome: Outcome{NodeGroupMissing: true}},
 	},
 	"no-host-name 2m0s": {
 		"blocking":  {goal: Connecting(), given: noHost},

@@ -82,7 +82,7 @@ func (r *Run) readAll(ctx context.Context) error {
 		}
 	}
 	if r.goal.Removes {
-		if r.outcome.Unlisted = serviceErr != nil; r.outcome.Unlisted {
+		if r.outcome.NodeGroupMissing = serviceErr != nil; r.outcome.NodeGroupMissing {
 			r.endpoint.SetConnection() // a deleted cluster has no registrations
 		}
 		if err := r.refreshAzure(ctx); err != nil {
