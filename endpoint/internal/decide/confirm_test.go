@@ -55,3 +55,13 @@ func TestConfirmationNeedsReadsAndTime(t *testing.T) {
 		}
 	}
 }
+
+func TestStepWithoutAReadConfirmsNothing(t *testing.T) {
+	t.Parallel()
+	spec, now := given(failed)
+	now.Doubt.Add(remove.String(), epoch)
+	m, _, err := Next(Disconnecting(), spec, defaults, now.Memory, Observation{Situation: now, At: epoch})
+	if err != nil || m.Doubt != now.Doubt {
+		t.Errorf("got %+v, %v; want %+v", m.Doubt, err, now.Doubt)
+	}
+}

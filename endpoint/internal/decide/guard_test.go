@@ -23,6 +23,7 @@ func TestOwnershipCheck(t *testing.T) {
 		"registered again after the deletion": {all(recorded("3"), rejected, began(unregister), newRegistration), reregistered},
 		"registered again, unique interface":  {all(recorded("2"), uniqueInterface), decision{action: remove}},
 		"alias of two services":               {all(byAlias, elsewhere), decision{is: failure.ErrMismatch, text: "where the endpoint is also registered"}},
+		"no registration to mention":          {all(unregistered, wrongSubnet), decision{is: failure.ErrMismatch, text: "was not deleted; check"}},
 		"no address, not listed":              {all(hiddenAddress, unregistered, rejected), unverified},
 		"no address, Pending":                 {all(hiddenAddress, pending), unverified},
 		"no address, dead with a message":     {all(hiddenAddress, rejected, withMessage), unverified},

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -13,12 +15,14 @@ func TestRetriesEnd(t *testing.T) {
 	t.Parallel()
 	_, now := connected()
 	err := failure.ErrPermission
+	busy := &azcore.ResponseError{ErrorCode: "AnotherOperationInProgress"}
 	for name, test := range map[string]struct {
 		retry func(*Memory, time.Time) bool
 		want  time.Duration
 	}{
 		"read":                       {func(m *Memory, at time.Time) bool { return m.RetryRead(err, defaults, at) }, 2 * time.Minute},
 		"change":                     {func(m *Memory, at time.Time) bool { return m.RetryChange(accept, err, now.Service, defaults, at) }, 2 * time.Minute},
+		"busy operation":             {func(m *Memory, at time.Time) bool { return m.RetryOperation(create, busy, defaults, at) }, 2 * time.Minute},
 		"operation that is not busy": {func(m *Memory, at time.Time) bool { return m.RetryOperation(create, err, defaults, at) }, 0},
 	} {
 		var m Memory

@@ -81,3 +81,49 @@ func TestClaimSuccessor(t *testing.T) {
 		}
 	}
 }
+
+func TestClaimWithIncompleteEvidence(t *testing.T) {
+	t.Parallel()
+	spec := specAt("g1", "a")
+	static := spec
+	static.PrivateIPAddress = "10.0.0.9"
+	adopted := Evidence{Now: shown("")}.Record(spec)
+	cleanup := adopted
+	cleanup.Cleanup = true
+	for name, test := range map[string]struct {
+		before Ledger
+		read   step
+		want   string
+	}{
+		"a lost creation shows somebody else's endpoint": {nil, step{spec: spec, subnet: "b", nic: "n2", registration: "r2", created: true}, "g1/a//"},
+		"a lost creation follows a cleanup":              {Ledger{cleanup}, step{spec: spec, created: true}, "g1/a/n1/r1"},
+		"the spec's new address is not shown":            {Ledger{adopted}, step{spec: static, subnet: "a", nic: "n2"}, "g1/a/n1/r1"},
+	} {
+		if got := summary(test.before.Update(test.read.evidence())); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAnotherLostCreationRestartsTheExpiry(t *testing.T) {
+	t.Parallel()
+	spec := specAt("g1", "a")
+	var l Ledger
+	for _, s := range []step{{created: true}, {}, {created: true, at: time.Minute}, {at: 2 * time.Minute}} {
+		s.spec = spec
+		l = l.Update(s.evidence())
+	}
+	if got, want := summary(l), "g1/a//"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestRecordKnowsTheDefaultNodeGroup(t *testing.T) {
+	t.Parallel()
+	for _, isDefault := range []bool{false, true} {
+		record := Evidence{Now: shown(""), IsDefault: isDefault}.Record(specAt("g1", "a"))
+		if got := record.AtGroupOf(specAt("", "a")); got != isDefault {
+			t.Errorf("got %t, want %t", got, isDefault)
+		}
+	}
+}
