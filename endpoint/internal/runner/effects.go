@@ -1,13 +1,11 @@
 package runner
 
 import (
-	"errors"
 	"net/http"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -53,7 +51,7 @@ func (r *Run) noteDeletionInProgress(e model.EndpointSnapshot) {
 // azureOutcome classifies the result of a DELETE request to Azure. missing means that it found nothing.
 func azureOutcome(missing bool, err error) effects.Deletion {
 	switch {
-	case missing, errs.Rejected(err), errors.Is(err, failure.ErrAuthentication):
+	case missing, errs.Rejected(err):
 		return effects.NotDeleted
 	case err != nil:
 		return effects.MaybeDeleted
