@@ -50,14 +50,13 @@ func (s EndpointSnapshot) RegionDiffers(service ServiceSnapshot) bool {
 // FromSpec returns how the endpoint differs from a spec. Values that the spec does not set or Azure
 // does not show are ignored.
 func (s EndpointSnapshot) FromSpec(spec Spec) (differences []difference) {
-	const remedy = "correct the spec, or specify another private endpoint"
 	for _, field := range identifyingFields {
 		want := field.inSpec(spec)
 		if want == "" {
 			continue
 		}
 		if found := field.inAzure(s); found != "" && !strings.EqualFold(found, want) {
-			differences = append(differences, difference{field.name, found, want, remedy})
+			differences = append(differences, difference{field.name, found, want, field.remedy})
 		}
 	}
 	return differences

@@ -9,7 +9,8 @@ import (
 // identifyingField is a field of Spec that distinguishes private endpoints with the same resource ID.
 // Values are compared without regard to letter case, and "" means not set or not shown.
 type identifyingField struct {
-	name string // for messages
+	name   string         // for messages
+	remedy failure.Advice // for an endpoint that has another value than the spec
 	// optional means that Azure chooses the value if the spec does not. A read can lack such a value.
 	optional bool
 	inSpec   func(Spec) string
@@ -21,12 +22,14 @@ type identifyingField struct {
 var identifyingFields = []identifyingField{
 	{
 		name:    "subnet",
+		remedy:  "use another endpoint name, or specify this endpoint's subnet[ with {Spec.SubnetID}]",
 		inSpec:  func(s Spec) string { return s.SubnetID.String() },
 		inAzure: func(e EndpointSnapshot) string { return e.SubnetID.String() },
 		copy:    func(to *Spec, from Spec) { to.SubnetID = from.SubnetID },
 	},
 	{
 		name:     "address",
+		remedy:   "use another endpoint name, or specify this endpoint's IP address[ with {Spec.PrivateIPAddress}]",
 		optional: true,
 		inSpec:   func(s Spec) string { return failure.PastedAddress(s.PrivateIPAddress) },
 		inAzure:  EndpointSnapshot.knownAddress,
@@ -34,6 +37,7 @@ var identifyingFields = []identifyingField{
 	},
 	{
 		name:     "network interface",
+		remedy:   "use another endpoint name, or specify this endpoint's network interface name",
 		optional: true,
 		inSpec:   func(s Spec) string { return s.CustomNetworkInterfaceName },
 		inAzure:  func(e EndpointSnapshot) string { return LastSegment(e.NetworkInterfaceID) },

@@ -127,11 +127,23 @@ func (a *App) open(ctx context.Context, named func(locate.Defaults) error) (*ses
 	return a.openClouds(ctx, named)
 }
 
+// subnetOrigin describes where the default subnet comes from.
+func (a *App) subnetOrigin() string {
+	switch {
+	case a.scenario != "":
+		return "the scenario file " + a.scenario
+	case a.simulator.on:
+		return "the built-in simulator"
+	}
+	return fmt.Sprintf("profile %q", a.ProfileName())
+}
+
 // connectTo makes the clients.
 func (a *App) connectTo(p parts) (*session.Session, error) {
 	s := p.session
 	s.Progress = progress.New(a.Log, p.now, progress.Options{Quiet: a.Quiet, Live: a.live, NoColor: a.Getenv(EnvNoColor) != ""})
 	s.Warn = a.Warn
+	s.SubnetOrigin = a.subnetOrigin()
 	a.progress, p.options = s.Progress, a.observed(p.options)
 	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.Progress.Watching(progress.CloudAzure, p.options)}})
 	if err != nil {

@@ -42,6 +42,7 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 		return // the output says it all
 	}
 	words := WordsOf(c)
+	maps.Copy(words, a.words) // the command may have explained a default
 	if code == exit.TimedOut || code == exit.Interrupted {
 		delete(words, endpoint.TermAgain) // how to go on is told below
 	}

@@ -31,6 +31,10 @@ func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetd
 	defer release()
 	c.Abort = abort
 	s.Progress.Named = true
+	lacksSubnet := func(e fleetdoc.Entry) bool { return e.Subnet == "" }
+	if o.Subnet == "" && lacksSubnet(file.Defaults) && slices.ContainsFunc(file.Endpoints, lacksSubnet) {
+		s.ExplainDefaultSubnet()
+	}
 	if c.run, err = fleetrun.New(ctx, s.Client, file, c.Options); err != nil {
 		return nil, err
 	}

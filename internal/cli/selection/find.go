@@ -38,6 +38,9 @@ func Find(ctx context.Context, s *session.Session, n locate.Names, p locate.Prop
 // FindOrNew returns the spec of an endpoint that may not exist yet. If neither a flag nor the
 // profile sets a subnet, it uses the subnet of the existing endpoint.
 func FindOrNew(ctx context.Context, s *session.Session, n locate.Names, p locate.Properties, text string) (endpoint.Spec, error) {
+	if p.Subnet == "" {
+		s.ExplainDefaultSubnet()
+	}
 	if p.Subnet = cmp.Or(p.Subnet, s.Defaults.Subnet); p.Subnet != "" {
 		warnOfArguments(s, n, p, text)
 		spec, err := n.NewSpec(s.Defaults, p, text)

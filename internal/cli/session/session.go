@@ -20,6 +20,8 @@ type Session struct {
 	Progress *progress.Display
 	Words    problem.Words // of the command
 	Defaults locate.Defaults
+	// SubnetOrigin is where Defaults.Subnet comes from, for messages.
+	SubnetOrigin string
 	// NamedElsewhere contains the IDs of the clusters that a name has selected outside the default project.
 	NamedElsewhere    []string
 	Warn              func(text string)
@@ -33,6 +35,14 @@ type Session struct {
 
 	organization *inventory.Organization
 	unreadable   []string // the IDs of clusters whose read has failed
+}
+
+// ExplainDefaultSubnet makes each remedy about the subnet name the origin of the default subnet. Call it once,
+// if the command uses that default.
+func (s *Session) ExplainDefaultSubnet() {
+	if word := s.Words[endpoint.TermSubnet]; word != "" && s.Defaults.Subnet != "" {
+		s.Words[endpoint.TermSubnet] = word + " (without --subnet, the default subnet comes from " + s.SubnetOrigin + ")"
+	}
 }
 
 // ConfirmAfter is the default of [endpoint.ClientOptions].
