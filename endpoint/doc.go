@@ -21,9 +21,6 @@
 //   - [Client.List] and [Client.Get] return endpoints with their [State]. [Client.FindCluster]
 //     finds a cluster by name.
 //   - [Client.Plan] reports what Connect would do, without changing anything.
-//   - [Client.Reconcile] performs one step of Connect. Use it in controllers and workflow
-//     engines that do their own waiting.
-//   - [Client.ConnectAll] connects a fleet, which is a set of endpoints managed together.
 //   - [Client.Disconnect] deletes an endpoint from both clouds. [Client.ReconcileDisconnect]
 //     performs one step of it, for finalizers.
 //   - [Client.Audit] finds orphaned, broken and duplicate endpoints, and reports which are
@@ -31,8 +28,30 @@
 //   - [Judge] reports whether an endpoint works and whether a spec describes it. It applies
 //     the same rules as the client to snapshots that you already have, and sends no request.
 //
+// There are four ways to manage many endpoints:
+//
+//   - [Client.ConnectAll] connects a list of specs in one blocking call.
+//   - Package fleetfile plans and applies a YAML or JSON file, and prunes unlisted endpoints.
+//   - [Client.StepFleet] keeps a changing [Fleet] connected, in steps that you schedule and save.
+//   - [Client.Reconcile] takes one step for one endpoint, for a controller with an object for each.
+//
 // Connect, Reconcile, ConnectAll and Disconnect need only the spec to resume work that
 // another call started.
+//
+// # Status and State
+//
+// A [Status] is what TiDB Cloud alone reports, and it can stay ACTIVE after an endpoint breaks.
+// A [State] combines both clouds and the cluster. Use the status to follow the four steps, and
+// the state to find out whether an endpoint works.
+//
+// # Related packages
+//
+//   - [github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv] configures a client from
+//     environment variables.
+//   - [github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest] provides a client for
+//     simulated clouds, so that tests need no account.
+//   - [github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile] manages the endpoints that
+//     a file lists.
 //
 // # Deleting endpoints
 //

@@ -70,7 +70,7 @@ func ExampleClient_Service() {
 	if err := ep.WaitUntilActive(ctx, nil); err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(ep.Snapshot().Connection.Status)
+	fmt.Println(ep.Status())
 	// Output:
 	// verified: true
 	// Active
@@ -201,7 +201,7 @@ func ExampleEndpoint_Delete() {
 		log.Fatal(err)
 	}
 	fmt.Println(ep.Delete(ctx, nil))
-	fmt.Println(ep.Snapshot().Connection.Status)
+	fmt.Println(ep.Status())
 	// Output:
 	// <nil>
 	// Not registered

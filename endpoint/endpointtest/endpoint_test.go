@@ -30,7 +30,7 @@ func ExampleClouds_AddEndpoint() {
 		fmt.Println(err)
 		return
 	}
-	fmt.Println(ep.Snapshot().Connection.Status, ep.Snapshot().PrivateIPAddress)
+	fmt.Println(ep.Status(), ep.Snapshot().PrivateIPAddress)
 	// Output: Active 10.0.0.4
 }
 

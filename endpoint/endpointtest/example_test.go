@@ -19,6 +19,6 @@ func ExampleNew() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(ep.Snapshot().Connection.Status, ep.Snapshot().PrivateIPAddress)
+	fmt.Println(ep.Status(), ep.Snapshot().PrivateIPAddress)
 	// Output: Active 10.0.0.4
 }

@@ -37,7 +37,7 @@ func ExampleOptions_world() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(ep.Snapshot().Connection.Status, ep.Snapshot().PrivateIPAddress)
+	fmt.Println(ep.Status(), ep.Snapshot().PrivateIPAddress)
 	fmt.Println(len(clouds.Simulator.Snapshot().PrivateEndpoints), "endpoint")
 	// Output:
 	// Active 10.0.0.4
@@ -71,7 +71,7 @@ func ExampleNewForTest() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(ep.Snapshot().Connection.Status)
+	fmt.Println(ep.Status())
 	for _, cleanup := range t.cleanups { // as the framework does after each test
 		cleanup()
 	}

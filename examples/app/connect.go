@@ -16,7 +16,7 @@ func connect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec) (
 	if err := service.WaitUntilActive(ctx, nil); err != nil {
 		return nil, err
 	}
-	// 2. Create the Azure private endpoint. It becomes Discovered.
+	// 2. Create the Azure private endpoint. It is NotRegistered until TiDB Cloud discovers it.
 	ep, err := service.CreateEndpoint(ctx, spec, nil)
 	if err != nil {
 		return nil, err

@@ -155,7 +155,7 @@ func TestAdopt(t *testing.T) {
 			t.Fatal(err)
 		}
 		ep, err := adopt(t.Context(), clouds.Client, clouds.Spec.NodeGroup.Cluster, clouds.Spec.ID().String())
-		if err != nil || ep.Snapshot().Connection.Status != endpoint.StatusActive {
+		if err != nil || ep.Status() != endpoint.StatusActive {
 			t.Errorf("the endpoint is not Active: %v", err)
 		}
 	})
@@ -172,7 +172,7 @@ func TestAdoptWithReadPermissions(t *testing.T) {
 			t.Fatal(err)
 		}
 		ep, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil)
-		if err != nil || ep.Snapshot().Connection.Status != endpoint.StatusActive {
+		if err != nil || ep.Status() != endpoint.StatusActive {
 			t.Errorf("the endpoint is not Active: %v", err)
 		}
 	})

@@ -16,7 +16,7 @@ func TestExistingEndpoint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if status := ep.Snapshot().Connection.Status; status != endpoint.StatusActive {
+	if status := ep.Status(); status != endpoint.StatusActive {
 		t.Errorf("got %v, want Active", status)
 	}
 }

@@ -39,7 +39,7 @@ func run(ctx context.Context, sim *simulator.Simulator, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	say("%s: %s", ep.Snapshot().Connection.Status, ep.Snapshot().Connection.Host)
+	say("%s: %s", ep.Status(), ep.Snapshot().Connection.Host)
 
 	db, err := open(sim.Network(subnetID.String()), sim.Authority(), ep)
 	if err != nil {
