@@ -6,6 +6,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // RetryRead counts a failed read, and reports whether the run should read again.
@@ -50,9 +51,8 @@ func (d Doubt) RetryPause(t Timing, now time.Time) time.Duration {
 	return max(pause, min(errs.RetryAfter(d.Err), MaxRetryAfter))
 }
 
-// MaxRetryAfter bounds the Retry-After that a run observes; neither cloud needs longer
-// (assumed).
-const MaxRetryAfter = 10 * time.Minute
+// MaxRetryAfter bounds the Retry-After that a run observes.
+const MaxRetryAfter = pipeline.MaxWait
 
 // Azure may keep the name of a private endpoint for "at least 20 minutes" after it is deleted and
 // no longer listed (documented). The run retries the creation every minute.
