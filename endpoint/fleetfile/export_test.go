@@ -66,3 +66,13 @@ func TestExportOptionsAndPartialResults(t *testing.T) {
 		})
 	}
 }
+
+func TestExportOmitsWithoutACallback(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		_, err := f.AddEndpoint("broken", simulator.EndpointStateDisconnected)
+		f.check(err)
+		file, err := fleetfile.Export(f.Context(), f.Client, nil)
+		f.check(err)
+		f.equal(0, len(file.Endpoints))
+	})
+}

@@ -226,3 +226,31 @@ func TestNewPlanRespectsTheContext(t *testing.T) {
 		}
 	})
 }
+
+func TestPlannedDeletionWarnsOfALock(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		f.addOwned(f.Spec.EndpointID.Name, "shop", f.Spec.NodeGroup.Cluster)
+		_, err := f.Simulator.AddLock(f.Spec.ID().String(), simulator.LockLevelCanNotDelete)
+		f.check(err)
+		got := f.plan(f.shop(), fleetfile.PlanOptions{Delete: true}).Deletions[0].Warnings
+		if len(got) != 1 || !strings.Contains(got[0], "CanNotDelete") {
+			f.Errorf("got %q, want a warning about the lock", got)
+		}
+	})
+}
+
+func TestEditingAPlanDoesNotAffectApply(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		f.addOwned("a", "shop", f.Spec.NodeGroup.Cluster)
+		group := strings.Replace(f.Spec.ID().String(), "privateEndpoints", "applicationSecurityGroups", 1)
+		file := f.shop("a")
+		file.Endpoints[0].ApplicationSecurityGroups = []string{group}
+		plan := f.plan(file, fleetfile.PlanOptions{})
+		clear(plan.Entries[0].Spec.Tags)
+		clear(plan.Entries[0].Spec.ApplicationSecurityGroupIDs)
+		result, err := plan.Apply(f.Context(), nil)
+		f.check(err)
+		f.equal("shop", result.Entries[0].Spec.Tags[ownertag.Fleet])
+		f.equal([]string{group}, result.Entries[0].Spec.ApplicationSecurityGroupIDs)
+	})
+}

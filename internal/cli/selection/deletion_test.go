@@ -3,10 +3,13 @@ package selection_test
 import (
 	"context"
 	"errors"
+	"path"
+	"slices"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 var (
@@ -21,6 +24,12 @@ const (
 	searchFailed = "check that only one endpoint is named"
 	groupIgnored = "instead of your profile's resource group"
 )
+
+// afterReads lets the HTTP Digest challenge and n reads pass.
+func afterReads(n int, fault simulator.Fault) simulator.Fault {
+	fault.Skip = 1 + n
+	return fault
+}
 
 func (f *fixture) findDeletion() (selection.Deletion, error) {
 	return selection.FindDeletion(f.Context(), f.session, f.flags, f.properties, f.argument)
@@ -134,6 +143,10 @@ func TestDeletionBySearch(t *testing.T) {
 		"deleted cluster and a denied list": {
 			situation{defaults: inSubscription, flags: locate.Names{Cluster: "3"}, fault: denied("privateEndpoints")},
 			fails("because your credential cannot list"),
+		},
+		"missing node group and a failed last read of the cluster": {
+			situation{endpoints: have(disconnected("a")), defaults: inSubscription, flags: locate.Names{NodeGroup: "7"}, fault: afterReads(2, unavailable("clusters/1"))},
+			fails(searchFailed),
 		},
 		"mistyped node group": {
 			situation{endpoints: have(disconnected("a")), defaults: inSubscription, flags: locate.Names{NodeGroup: "7"}},
@@ -299,6 +312,25 @@ func TestDeletionByIDTakesOneRequest(t *testing.T) {
 		if sent := f.clouds.Simulator.Journal().Requests(); err != nil || len(sent) != 1 {
 			f.Errorf("got %v after these requests:\n%s", err, sent)
 		}
+	})
+}
+
+func TestDeletionListsASubscriptionOnce(t *testing.T) {
+	situation{defaults: inGroupA}.run(t, "missing endpoint", func(f *fixture) {
+		_, err := f.findDeletion()
+		lists := slices.DeleteFunc(f.clouds.Simulator.Journal().Requests(), func(r simulator.Entry) bool { return path.Base(r.Path) != "privateEndpoints" })
+		if err != nil || len(lists) != 1 {
+			f.Errorf("got %v after these lists:\n%s", err, lists)
+		}
+	})
+}
+
+func TestRegistrationCountsAfterItsIDIsReused(t *testing.T) {
+	situation{endpoints: have(working("a"), working("b")), defaults: inSubscription}.run(t, "two matches", func(f *fixture) {
+		f.deleteInAzure()
+		f.add(atOtherCluster("a"))
+		d, err := f.findDeletion()
+		f.want(fails("more than one endpoint"), d.Spec.EndpointID.ResourceGroupName, err)
 	})
 }
 

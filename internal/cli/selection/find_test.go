@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 func TestExisting(t *testing.T) {
@@ -23,6 +24,10 @@ func TestExisting(t *testing.T) {
 		"no match": {
 			situation{},
 			fails("to search Azure"),
+		},
+		"no match in the default resource group": {
+			situation{defaults: inGroupA},
+			fails("resourceGroups/a/providers/Microsoft.Network/privateEndpoints/pe"),
 		},
 		"two matches": {
 			situation{endpoints: have(working("a"), working("b"))},
@@ -108,6 +113,13 @@ func TestFindOrNew(t *testing.T) {
 		"namesake with a replacement": {
 			situation{endpoints: have(working("a"), atOtherNodeGroup("b")), properties: locate.Properties{MaxReplacements: 1}},
 			fails("pass --node-group"),
+		},
+		"replacement while the cluster disappears": {
+			situation{
+				endpoints: have(working("a")), defaults: inSubscription, properties: locate.Properties{MaxReplacements: 1},
+				fault: afterReads(1, simulator.Fault{Path: "clusters/1", Status: 404, Code: "49900004", Times: -1}),
+			},
+			fails("which --max-replacements could delete"),
 		},
 		"replacement": {
 			situation{endpoints: have(working("a")), properties: locate.Properties{MaxReplacements: 1}},

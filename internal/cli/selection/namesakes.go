@@ -133,10 +133,10 @@ func containsID(ids []string, id privatelink.PrivateEndpointID) bool {
 	return slices.ContainsFunc(ids, func(other string) bool { return strings.EqualFold(other, id.String()) })
 }
 
-// withAzure adds Azure's view to a snapshot. Of several connections, it uses the one to the service.
+// withAzure adds the subnet and the target, which are all that a selection compares, to a snapshot. Of several
+// connections, it uses the one to the service.
 func withAzure(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot, azure privatelink.PrivateEndpoint) endpoint.EndpointSnapshot {
 	e.Region, e.ProvisioningState, e.SubnetID = azure.Location, azure.ProvisioningState, azure.SubnetID
-	e.NetworkInterfaceID, e.PrivateIPAddress = azure.NetworkInterfaceID, azure.PrivateIPAddress
 	for _, connection := range slices.Backward(azure.Connections) {
 		e.ServiceID, e.ConnectionStatus = connection.ServiceID, connection.Status
 		if endpoint.Judge(endpoint.Spec{}, service, e).Described {

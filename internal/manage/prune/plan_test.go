@@ -163,6 +163,7 @@ func TestPlanRules(t *testing.T) {
 		"DeleteListed, unavailable":       {[]step{listed, deleteListed, failing("privateEndpoints/pe", 503)}, "error Unavailable"},
 		"DeleteListed, orphan":            {[]step{ours, deletedInAzure, listed, deleteListed}, "unregister"},
 		"DeleteListed, unlisted orphan":   {[]step{ours, deletedInAzure, deleteListed}, "orphan"},
+		"DeleteListed, unknown group":     {[]step{ours, deletedInAzure, listed, deleteListed, failing("privateLinkService", 503)}, "error Unavailable"},
 		"DeleteListed, moved orphan":      {[]step{ours, deletedInAzure, atOtherCluster, listed, deleteListed}, "orphan"},
 		"DeleteListed, reused orphan":     {[]step{ours, deletedInAzure, listed, atOtherCluster, theirs, deleteListed}, "orphan, reused, 1 unowned"},
 		"DeleteListed, unreadable orphan": {[]step{ours, deletedInAzure, listed, deleteListed, failing("privateEndpoints/pe", 403)}, "orphan"},
