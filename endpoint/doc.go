@@ -24,7 +24,7 @@
 //   - [Client.Disconnect] deletes an endpoint from both clouds. [Client.ReconcileDisconnect]
 //     performs one step of it, for finalizers.
 //   - [Client.Audit] finds orphaned, broken and duplicate endpoints, and reports which are
-//     safe to delete.
+//     safe to delete. [Client.DeleteFindings] deletes them.
 //   - [Judge] reports whether an endpoint works and whether a spec describes it. It applies
 //     the same rules as the client to snapshots that you already have, and sends no request.
 //
