@@ -21,6 +21,9 @@ func SettingsOf(azure privatelink.PrivateEndpoint) Spec {
 	maps.DeleteFunc(spec.Tags, func(name, _ string) bool {
 		return ownertag.Reserved(name) || strings.HasPrefix(name, "hidden-")
 	})
+	if len(spec.Tags) == 0 {
+		spec.Tags = nil
+	}
 	if azure.StaticIPAddress {
 		spec.PrivateIPAddress = azure.PrivateIPAddress
 	}

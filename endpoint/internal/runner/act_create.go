@@ -159,7 +159,7 @@ func explainCreation(err error, spec model.Spec, region string) error {
 	case reply.ErrorCode == "InvalidResourceReference":
 		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region" + remedyPeering
 		if len(spec.ApplicationSecurityGroupIDs) > 0 {
-			explained.Remedy += ", and application security groups that exist in that region"
+			explained.Remedy = "check that each application security group exists in " + region + ", and " + explained.Remedy
 		}
 	case errs.NameTaken(err):
 		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"

@@ -33,6 +33,8 @@ type App struct {
 	emptyFlags []string
 	// ResumeFlags must be added to args to resume the command.
 	ResumeFlags []string
+	// Suggestion is printed after the output and any error.
+	Suggestion Suggestion
 	// ResumeAdvice introduces the command line if running it again is not enough to resume.
 	ResumeAdvice string
 	// Finished means that an interrupted command has nothing left to resume.
@@ -81,6 +83,7 @@ func Execute(ctx context.Context, args []string, m Machine, root func(*App) *cob
 	}
 	code := exit.Of(err)
 	a.tell(command, err, code)
+	a.printSuggestion(code)
 	return code
 }
 

@@ -53,6 +53,8 @@ func jsonLine(value any) string {
 type errorView struct {
 	problemView
 	ExitCode int `json:"exitCode"`
+	// Command is a shell command that fixes the problem.
+	Command string `json:"command,omitempty"`
 	// Details lists every problem if there are several. The other fields describe the first.
 	Details []problemView `json:"details,omitempty"`
 }
@@ -78,7 +80,7 @@ func (a *App) tellJSON(w problem.Words, err error, exitCode int) {
 		}
 		all = append(all, problemView{code, p.Text, p.Remedy})
 	}
-	view := errorView{problemView: all[0], ExitCode: exitCode}
+	view := errorView{problemView: all[0], ExitCode: exitCode, Command: a.Suggestion.Command}
 	if len(all) > 1 {
 		view.Details = all
 	}

@@ -2,6 +2,8 @@ package endpointcmd
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -11,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -55,7 +58,7 @@ apply your tags instead, pass --update-tags.`,
 				return nil, err
 			}
 			if dryRun {
-				return planConnect(ctx, s, spec)
+				return planConnect(ctx, a, s, spec)
 			}
 			return connect(ctx, a, s, spec, w.Subnet == "" && s.Defaults.Subnet == "")
 		},
@@ -73,6 +76,7 @@ func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint
 			a.ResumeFlags = warnOfLostSubnet(s, spec)
 		}
 		a.ResumeFlags = append(a.ResumeFlags, warnOfLostOwner(s, spec, record)...)
+		a.Suggestion = suggest.New(a, s).AfterConnect(ctx, spec, err)
 		return nil, err
 	}
 	service := s.ConnectedService(ctx, spec.NodeGroup, ep.Snapshot())
@@ -86,7 +90,19 @@ func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint
 		}
 		d.Warnings = append(d.Warnings, warning)
 	}
+	d.Warnings = append(d.Warnings, missingGroups(spec, ep)...)
 	return d, nil
+}
+
+// missingGroups returns a warning for each --asg flag that had no effect.
+func missingGroups(spec endpoint.Spec, ep *endpoint.Endpoint) (warnings []string) {
+	joined := ep.FullSpec().ApplicationSecurityGroupIDs
+	for _, id := range spec.ApplicationSecurityGroupIDs {
+		if !slices.ContainsFunc(joined, func(other string) bool { return strings.EqualFold(id, other) }) {
+			warnings = append(warnings, "the endpoint is not in application security group "+id+"; --asg applies only to a new endpoint, so attach the group in Azure")
+		}
+	}
+	return warnings
 }
 
 // opening returns the line that opens the database with the client that this machine has.

@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -87,7 +88,7 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 	})
 }
 
-func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Session) (*output.Document, error) {
+func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Session) (_ *output.Document, err error) {
 	found, err := o.find(ctx, s)
 	if err != nil {
 		return nil, err
@@ -102,6 +103,7 @@ func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Sess
 		}
 	}
 	defer showLeftovers()
+	defer func() { a.Suggestion = suggest.New(a, s).AfterDisconnect(ctx, found.Spec, err) }()
 
 	if err := o.checkExists(ctx, s, found); err != nil {
 		return nil, err

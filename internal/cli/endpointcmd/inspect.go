@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -77,7 +78,14 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				s.Progress.Stop()
 				fmt.Fprint(a.Log, a.ClientNote(ctx))
 			}
-			return checked(s, report, err)
+			d, err := checked(s, report, err)
+			if d != nil {
+				a.Suggestion = suggest.New(a, s).AfterInspect(ctx, spec, report)
+				view := d.Data.(views.Report)
+				view.Command = a.Suggestion.Command
+				d.Data = view
+			}
+			return d, err
 		},
 	})
 }

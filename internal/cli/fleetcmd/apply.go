@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
@@ -58,6 +59,7 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.app.Suggestion = suggest.New(c.app, c.session).AfterFleet(ctx, entries)
 	items := slices.Concat(entries, deletions)
 	d, rows := c.newDocument(items), [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
 	d.Data, d.Names = c.viewResult(entries, deletions), c.ids(entries, deletions)

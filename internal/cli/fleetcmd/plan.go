@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/endpointcmd"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -24,6 +25,7 @@ import (
 // plan returns what apply would do.
 func (c *command) plan(ctx context.Context) (*output.Document, error) {
 	entries, deletions := c.run.PlanEntries(ctx), c.run.PlanDeletions()
+	c.app.Suggestion = suggest.New(c.app, c.session).AfterFleet(ctx, entries)
 	all := slices.Concat(entries, deletions)
 	if c.changesOnly {
 		entries = slices.DeleteFunc(entries, fleetrun.Unremarkable)

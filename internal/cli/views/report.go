@@ -17,6 +17,7 @@ type Report struct {
 	Addresses          []string    `json:"addresses"`
 	Service            Service     `json:"service"`
 	Endpoint           Endpoint    `json:"endpoint"`
+	Command            string      `json:"command,omitempty"` // that fixes the endpoint
 }
 
 type checkView struct {

@@ -1,0 +1,116 @@
+package suggest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// The endpoint of a deleted cluster fails the ownership check of every other cluster, including a cluster
+// with the same name. An audit can delete it without the former cluster's ID.
+
+// move returns the command that replaces the endpoint of a deleted cluster with an endpoint of spec's cluster.
+func (s Suggester) move(ctx context.Context, spec endpoint.Spec, found endpoint.Listed) base.Suggestion {
+	deletion := s.deletion(ctx, found)
+	fleet := ownertag.Value(found.Tags, ownertag.Fleet)
+	switch {
+	case deletion.Command == "", found.Endpoint.Snapshot().Region != found.Service.Region:
+		return deletion // the subnet does not suit a cluster in another region
+	case fleet != "":
+		deletion.Purpose = fmt.Sprintf("To delete the old endpoint, so that the file of fleet %q can re-create it", fleet)
+		return deletion
+	}
+	return base.Suggestion{
+		Purpose: "To delete the old endpoint and re-create it for this cluster with the same settings",
+		Command: deletion.Command + " && " + s.connect(spec),
+	}
+}
+
+// AfterDisconnect returns the fix for an error of Disconnect or PlanDisconnect.
+func (s Suggester) AfterDisconnect(ctx context.Context, spec endpoint.Spec, err error) base.Suggestion {
+	if !errors.Is(err, endpoint.ErrMismatch) {
+		return base.Suggestion{}
+	}
+	found, err := s.session.Client.Get(ctx, spec, nil)
+	if err != nil {
+		return base.Suggestion{}
+	}
+	return s.deletion(ctx, found)
+}
+
+// deletion returns the command that deletes an endpoint if its cluster was deleted.
+func (s Suggester) deletion(ctx context.Context, found endpoint.Listed) base.Suggestion {
+	e := found.Endpoint.Snapshot()
+	if !ofFormerCluster(found.Service, e) {
+		return base.Suggestion{}
+	}
+	return base.Suggestion{Purpose: "To delete the old endpoint", Command: s.audit(ctx, e.ID)}
+}
+
+// AfterFleet returns the command that deletes the endpoints of deleted clusters that block a fleet's entries.
+func (s Suggester) AfterFleet(ctx context.Context, entries []fleetrun.Item) base.Suggestion {
+	var ids []privatelink.PrivateEndpointID
+	for _, item := range entries {
+		inSubnet := item.Endpoint.SubnetID.Equal(item.Spec.SubnetID)
+		if item.Err != nil && inSubnet && ofFormerCluster(item.Service, item.Endpoint) {
+			ids = append(ids, item.Spec.ID())
+		}
+	}
+	if len(ids) == 0 {
+		return base.Suggestion{}
+	}
+	purpose := "To delete the endpoints of the former cluster before you apply the file again"
+	if len(ids) > maxSelected {
+		purpose = "The next command also selects dead endpoints outside this file, so review its list. " + purpose
+	}
+	return base.Suggestion{Purpose: purpose, Command: s.audit(ctx, ids...)}
+}
+
+// ofFormerCluster reports whether an endpoint has a dead connection to another service of TiDB Cloud. Like an
+// audit, it recognizes such a service by its subscription.
+func ofFormerCluster(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) bool {
+	current, currentErr := privatelink.ParsePrivateLinkServiceID(service.ResourceID)
+	target, targetErr := privatelink.ParsePrivateLinkServiceID(e.ServiceID)
+	if currentErr != nil || targetErr != nil {
+		return false
+	}
+	return dead(e) && !target.Equal(current) && strings.EqualFold(target.SubscriptionID, current.SubscriptionID)
+}
+
+// maxSelected is the number of endpoints above which a command is too long to paste. The audit then lists
+// all dead endpoints of their subscriptions before it prompts.
+const maxSelected = 20
+
+// audit returns the command that deletes dead endpoints, or "". It omits the endpoints that another cluster
+// lists, because the user has then probably selected the wrong cluster.
+func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpointID) string {
+	connections, _ := s.session.Everywhere(ctx) // the audit makes its own checks
+	listed := map[string]bool{}
+	for _, c := range connections {
+		listed[strings.ToLower(c.EndpointID)] = true
+	}
+	ids = slices.DeleteFunc(ids, func(id privatelink.PrivateEndpointID) bool { return listed[inventory.Key(id)] })
+	if len(ids) == 0 {
+		return ""
+	}
+	args := []string{"audit", "--delete", "--all-clusters", "--kind", string(endpoint.FindingKindDead)}
+	for _, id := range ids {
+		if subscription := strings.ToLower(id.SubscriptionID); !slices.Contains(args, subscription) {
+			args = append(args, "--subscription", subscription)
+		}
+		if len(ids) <= maxSelected {
+			args = append(args, "--endpoint", id.String())
+		}
+	}
+	return problem.CommandLine(append(args, s.global...))
+}

@@ -1,0 +1,148 @@
+// Package suggest builds the command line that fixes a broken endpoint. A suggestion is only a hint, so a
+// failed read results in no suggestion.
+package suggest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/netip"
+	"slices"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// Suggester builds the suggestions of one run.
+type Suggester struct {
+	session *session.Session
+	global  []string // the flags that select the same profile and simulator
+}
+
+// New returns the Suggester of a run.
+func New(a *base.App, s *session.Session) Suggester {
+	return Suggester{session: s, global: a.RepeatedFlags()}
+}
+
+// AfterConnect returns the fix for an error of Connect or Plan.
+func (s Suggester) AfterConnect(ctx context.Context, spec endpoint.Spec, err error) base.Suggestion {
+	needsReplacement := errors.Is(err, endpoint.ErrUnusable) && spec.MaxReplacements == 0
+	if needsReplacement || errors.Is(err, endpoint.ErrMismatch) || errors.Is(err, endpoint.CodeNotReady) {
+		return s.read(ctx, spec)
+	}
+	return base.Suggestion{}
+}
+
+// AfterInspect returns the fix for the failed checks of a report.
+func (s Suggester) AfterInspect(ctx context.Context, spec endpoint.Spec, report *endpoint.Report) base.Suggestion {
+	for _, check := range report.Checks {
+		switch check.Code {
+		case endpoint.CodeUnusable, endpoint.CodeMismatch, endpoint.CodeNotReady, endpoint.CodeOperationFailed:
+			return s.read(ctx, spec)
+		}
+	}
+	return base.Suggestion{}
+}
+
+// read reads the endpoint, because neither an error nor a report contains its settings.
+func (s Suggester) read(ctx context.Context, typed endpoint.Spec) base.Suggestion {
+	found, err := s.session.Client.Get(ctx, typed, nil)
+	if err != nil {
+		return base.Suggestion{}
+	}
+	return s.fix(ctx, merged(typed, found.Endpoint.FullSpec()), found)
+}
+
+// fix returns the command that makes an endpoint work, with the settings in spec.
+func (s Suggester) fix(ctx context.Context, spec endpoint.Spec, found endpoint.Listed) base.Suggestion {
+	e := found.Endpoint.Snapshot()
+	recreatedInAzure := found.State == endpoint.StatePending && e.Connection.Status == endpoint.StatusActive
+	switch {
+	case views.Paused(found.Service.ClusterState), found.Service.Status != endpoint.ServiceStatusActive:
+		return base.Suggestion{} // the cluster must be fixed first
+	case found.State == endpoint.StateOtherService:
+		return s.move(ctx, spec, found)
+	case e.ProvisioningState == "":
+		return s.restore(ctx, spec)
+	case found.State == endpoint.StateUnregistered, found.State == endpoint.StateDiscovered:
+		return base.Suggestion{Purpose: "To finish connecting the endpoint", Command: s.connect(found.Endpoint.Spec())}
+	case recreatedInAzure && e.PrivateIPAddress == e.Connection.PrivateIPAddress:
+		return s.reconnect(spec, found)
+	case found.State == endpoint.StateFailed, found.State == endpoint.StateWrongAddress, dead(e), recreatedInAzure:
+		spec.MaxReplacements = 1
+		return base.Suggestion{Purpose: "To replace the endpoint and keep its settings", Command: s.connect(spec)}
+	}
+	return base.Suggestion{}
+}
+
+// reconnect returns the commands for an endpoint that may have been re-created with its registered IP address.
+// A stale read of a working endpoint looks the same, so connect never replaces such an endpoint.
+func (s Suggester) reconnect(spec endpoint.Spec, found endpoint.Listed) base.Suggestion {
+	spec.Tags = ownertag.OwnerOf(found.Tags).AddTo(spec.Tags)
+	disconnect := []string{
+		"disconnect", spec.ID().String(), "--cluster", spec.NodeGroup.Cluster, "--node-group", spec.NodeGroup.ID,
+		"--subnet", spec.SubnetID.String(),
+	}
+	return base.Suggestion{
+		Purpose: "If the connection is still Pending in a few minutes, replace the endpoint. To keep its settings",
+		Command: problem.CommandLine(append(disconnect, s.global...)) + " && " + s.connect(spec),
+	}
+}
+
+// restore returns the command for an endpoint that was deleted in Azure. Only its IP address is still known.
+func (s Suggester) restore(ctx context.Context, spec endpoint.Spec) base.Suggestion {
+	spec.MaxReplacements = 1
+	subnet, inside := s.subnetOfAddress(ctx, spec)
+	if inside {
+		spec.SubnetID = subnet
+		if free, err := s.session.Azure.GetIPAddressAvailability(ctx, subnet, spec.PrivateIPAddress, nil); err == nil && !free {
+			spec.PrivateIPAddress = ""
+		}
+	} else if spec.SubnetID.Name != "" {
+		spec.PrivateIPAddress = ""
+	}
+	purpose := "Azure no longer has the endpoint's settings, so add any --nic, --tag and --asg flags that it needs. "
+	if spec.SubnetID.Name == "" {
+		purpose += "Replace " + subnetPlaceholder + " with the resource ID of its subnet. "
+	}
+	return base.Suggestion{Purpose: purpose + "To re-create the endpoint", Command: s.connect(spec)}
+}
+
+// subnetOfAddress returns the spec's subnet, or else the default subnet, and reports whether it contains the
+// spec's IP address. If the subnet cannot be read, only the spec's subnet is trusted.
+func (s Suggester) subnetOfAddress(ctx context.Context, spec endpoint.Spec) (_ privatelink.SubnetID, inside bool) {
+	fallback, _ := locate.Names{}.SubnetID(s.session.Defaults, s.session.Defaults.Subnet) // GetSubnet validates it
+	subnet, err := s.session.Azure.GetSubnet(ctx, cmp.Or(spec.SubnetID, fallback), nil)
+	if err != nil {
+		return spec.SubnetID, spec.SubnetID.Name != ""
+	}
+	address, _ := netip.ParseAddr(spec.PrivateIPAddress) // no prefix contains the zero value
+	return subnet.ID, slices.ContainsFunc(subnet.AddressPrefixes, func(text string) bool {
+		prefix, err := netip.ParsePrefix(text)
+		return err == nil && prefix.Contains(address)
+	})
+}
+
+// connect returns the connect command for a spec, and warns about any setting that the command lacks.
+func (s Suggester) connect(spec endpoint.Spec) string {
+	spec, omitted := printable(spec)
+	for _, setting := range omitted {
+		s.session.Warn("the suggested command omits " + setting + " because of its special characters; note its value before you run the command")
+	}
+	return problem.CommandLine(append(ConnectArgs(spec), s.global...))
+}
+
+// dead reports whether an endpoint's connection has ended permanently.
+func dead(e endpoint.EndpointSnapshot) bool {
+	switch e.ConnectionStatus {
+	case privatelink.ConnectionStatusDisconnected, privatelink.ConnectionStatusRejected, privatelink.ConnectionStatusRemoved:
+		return true
+	}
+	return false
+}
