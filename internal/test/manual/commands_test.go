@@ -59,6 +59,11 @@ var prerequisites = map[string]string{
 	"docs/guides/adopt-endpoint.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"PUT","path":"ENDPOINT_ID?api-version=2024-05-01","body":{"location":"eastus2",` +
 		`"properties":{"subnet":{"id":"SUBNET_ID"},"manualPrivateLinkServiceConnections":[{"name":"tidb","properties":{"privateLinkServiceId":"SERVICE_ID"}}]}}}' && ` +
 		`curl -fsS "$PRIVATELINKSIM_URL/_sim/clock/advance" -d '{"duration":"2m"}'`,
+	"docs/guides/move-cluster.md": connectOrders + ` --ip 10.0.0.50 --tag team=orders && ` +
+		`curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"DELETE","path":"/v1beta1/clusters/CLUSTER_ID"}' && ` +
+		`for name in prod prod-restored staging; do curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddCluster" -d '{"displayName":"'$name'"}' || exit; done && ` +
+		`curl -fsS "$PRIVATELINKSIM_URL/_sim/clock/advance" -d '{"duration":"1h"}' && ` +
+		`tidbprivatelink connect billing --cluster prod --subnet SUBNET_ID --tag team=billing`,
 	"docs/guides/move-subnet.md": connectOrders + ` && curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddVirtualNetwork" -d '{"name":"new-vnet","addressPrefix":"10.1.0.0/16"}'`,
 	"docs/fleets/prune.md":       "for name in orders billing reports; do tidbprivatelink connect $name --cluster CLUSTER_ID --subnet SUBNET_ID || exit; done",
 	"docs/fleets/ci.md":          `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddResourceGroup" -d '{"name":"RESOURCE_GROUP","location":"eastus2"}'`,
