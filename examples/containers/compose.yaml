@@ -3,6 +3,7 @@
 services:
   simulator:
     build: ../..
+    environment: {PRIVATELINKSIM_STRICT: "true"}
     volumes: [shared:/shared]
   test:
     image: golang:1.26

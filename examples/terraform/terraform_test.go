@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
@@ -131,7 +130,8 @@ func serve(t *testing.T, work string) (env []string) {
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../simulator/cmd/privatelinksim").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	command := exec.Command(binary, "-quiet")
+	envFile := filepath.Join(work, "sim.env")
+	command := exec.Command(binary, "-strict", "-quiet", "-env", envFile)
 	out, err := command.StdoutPipe()
 	if err == nil {
 		err = command.Start()
@@ -140,8 +140,10 @@ func serve(t *testing.T, work string) (env []string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		err := errors.Join(command.Process.Signal(syscall.SIGTERM), command.Wait())
-		if err != nil {
+		if out, err := exec.Command(binary, "-stop", "-env", envFile).CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", errors.Join(err, command.Process.Kill()), out)
+		}
+		if err := command.Wait(); err != nil {
 			t.Error(err)
 		}
 	})

@@ -33,16 +33,16 @@ var notRun = map[string]string{
 	"go -C examples/temporal run ":        "it needs a Temporal server",
 	"go -C simulator/sqlbackend install ": "it takes minutes to build; its own test runs it",
 	"privatelinksim-sql ":                 "its own test runs it",
-	"privatelinksim -background -listen 0.0.0.0": "it listens beyond loopback; TestForOtherHosts tests the same setup on loopback",
-	"curl -fsSk https://simulator":               "it needs another host",
-	". /shared/sim.env":                          "it needs another host",
-	"docker ":                                    "it needs a Docker daemon; TestContainer runs the image's program",
-	"az ":                                        "TestAzureCLI tests the Azure CLI",
-	"terraform ":                                 "it needs providers; TestTerraform applies the configuration",
-	"TIDBPRIVATELINK_LIVE=":                      "it needs accounts; TestSimulator runs the same steps",
-	"PRIVATELINKSIM_RECORDINGS=":                 "it needs a recording; TestSimulator runs it with one",
-	"micromamba ":                                "it downloads programs; .ci/run installs the same packages",
-	"PATH=/tmp/terraform/":                       "it needs the provider; .ci/run runs the same test",
+	"privatelinksim -background -strict -listen 0.0.0.0": "it listens beyond loopback; TestForOtherHosts tests the same setup on loopback",
+	"curl -fsSk https://simulator":                       "it needs another host",
+	". /shared/sim.env":                                  "it needs another host",
+	"docker ":                                            "it needs a Docker daemon; TestContainer runs the image's program",
+	"az ":                                                "TestAzureCLI tests the Azure CLI",
+	"terraform ":                                         "it needs providers; TestTerraform applies the configuration",
+	"TIDBPRIVATELINK_LIVE=":                              "it needs accounts; TestSimulator runs the same steps",
+	"PRIVATELINKSIM_RECORDINGS=":                         "it needs a recording; TestSimulator runs it with one",
+	"micromamba ":                                        "it downloads programs; .ci/run installs the same packages",
+	"PATH=/tmp/terraform/":                               "it needs the provider; .ci/run runs the same test",
 }
 
 const connectOrders = "tidbprivatelink connect orders --cluster CLUSTER_ID --subnet SUBNET_ID"
@@ -186,13 +186,14 @@ type session struct {
 	accounts     []string // variables that point the CLI to the server and sign it in
 	placeholders *strings.Replacer
 	settings     string // export and source lines that apply to all later commands
+	stop         string // stops the server that the page has started, unless the page did
 }
 
 // newSession starts the server that stands in for the reader's accounts.
 func newSession(t *testing.T, bin string) *session {
 	t.Helper()
 	s := &session{dir: t.TempDir(), bin: bin}
-	server := s.shell(t.Context(), "exec privatelinksim -quiet -seed 1 -latency 300")
+	server := s.shell(t.Context(), "exec privatelinksim -strict -quiet -seed 1 -latency 300")
 	out, err := server.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -278,6 +279,18 @@ func (s *session) shell(ctx context.Context, line string) *exec.Cmd {
 	return c
 }
 
+// stopServer stops the server that the page has left running, if there is one.
+func (s *session) stopServer(t *testing.T) {
+	t.Helper()
+	if s.stop == "" {
+		return
+	}
+	if out, err := s.shell(context.Background(), s.stop).CombinedOutput(); err != nil {
+		t.Errorf("%s: %v\n%s", s.stop, err, out)
+	}
+	s.stop = ""
+}
+
 func (s *session) run(t *testing.T, c command) {
 	t.Helper()
 	line := s.placeholders.Replace(c.text)
@@ -309,12 +322,13 @@ func (s *session) run(t *testing.T, c command) {
 	process := s.shell(ctx, line)
 	out, err := process.CombinedOutput()
 	t.Logf("%s\n%s", c.text, out)
+	if strings.HasPrefix(line, "privatelinksim -stop") && err == nil {
+		s.stop = ""
+	}
 	if stop := stopCommand.FindSubmatch(out); stop != nil && !strings.Contains(line, " -stop") {
-		t.Cleanup(func() {
-			if err := s.shell(context.Background(), string(stop[1])).Run(); err != nil {
-				t.Errorf("%s: the server exited early: %v", c.text, err)
-			}
-		})
+		s.stopServer(t)
+		s.stop = string(stop[1])
+		t.Cleanup(func() { s.stopServer(t) })
 	}
 	if process.ProcessState == nil || fmt.Sprint(process.ProcessState.ExitCode()) != c.code {
 		t.Fatalf("%s: %v, want exit code %s", c.text, err, c.code)
