@@ -48,6 +48,8 @@ func TestMistakes(t *testing.T) {
 		{Method: "DELETE", Path: "privateEndpoints"}:  `did you mean "privateEndpoints/*"`,
 		{Operation: "registration", Path: "privateEndpointConnections/*"}: `did you mean "privateEndpointConnections"`,
 		{Cloud: "azure", Path: "/v1beta1/**"}:                             "with this cloud",
+		{Method: "PUT", Path: "*privateEndpoints*"}:                       `did you mean "privateEndpoints/*"`,
+		{Path: "PUT privateEndpoints/*"}:                                  "begins with a method",
 		{Path: "/"}:                                                       "matches no simulated route",
 		{Path: "privateEndpoints/.*"}:                                     "not a regular expression",
 		{Path: "privateEndpoints.*"}:                                      "not a regular expression",

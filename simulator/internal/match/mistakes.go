@@ -53,7 +53,10 @@ func (s Selection) pathProblem() string {
 			return "has a query, which is not matched: remove it, and use operation to tell a validation from a registration"
 		}
 	}
+	first, _, hasSpace := strings.Cut(p.text, " ")
 	switch {
+	case hasSpace && slices.Contains(httpMethods, strings.ToUpper(first)):
+		return "begins with a method: pass the method separately"
 	case p.text == "":
 		return ""
 	case slices.ContainsFunc(p.segments, foreignSyntax.MatchString):
@@ -97,5 +100,5 @@ func (p Path) corrections() []string {
 		}
 	}
 	text := strings.Join(segments, "/")
-	return []string{text, text + "/*", strings.TrimSuffix(text, "/*"), strings.ReplaceAll(text, "/*/", "/**/"), text + "/**"}
+	return []string{text, text + "/*", strings.TrimSuffix(text, "/*"), strings.ReplaceAll(text, "/*/", "/**/")}
 }

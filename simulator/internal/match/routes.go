@@ -57,7 +57,10 @@ func (p Path) routeWords() []string {
 	words := make([]string, len(p.segments))
 	for i, segment := range p.segments[:min(len(p.segments), maxSegments)] {
 		numbered := strings.TrimRight(segment, "0123456789") != segment // a name such as subnet1
-		if word := nearest.Name(segment, simulated().words); isLiteral(segment) && (!numbered || word == "v1beta1") {
+		bare := strings.Trim(segment, "*")
+		word := nearest.Name(bare, simulated().words)
+		misspelled := isLiteral(segment) && (!numbered || word == "v1beta1")
+		if misspelled || strings.EqualFold(bare, word) {
 			words[i] = word
 		}
 	}
@@ -78,7 +81,7 @@ func (p Path) covers(r route, words []string) bool {
 			return !isLiteral(p.segments[i])
 		}
 		if slices.Contains([]string{"{namespace}", "{type}"}, r.segments[j]) {
-			return words[i] == "" || strings.EqualFold(words[i], p.segments[i])
+			return words[i] == "" || glob(p.segments[i], strings.ToLower(words[i]))
 		}
 		if r.segments[j] == "{tenant}" {
 			return slices.Contains([]string{"", "adfs", "common"}, words[i])
