@@ -226,25 +226,38 @@ func TestConcurrentCallsShareThePause(t *testing.T) {
 
 func TestOtherSubscriptionsContinue(t *testing.T) {
 	t.Parallel()
-	limit := networkLimit{pause: 10 * time.Minute, at: 1}
-	var duringPause []string
-	_, _, err := limit.run(t, endpointtest.Options{}, time.Hour, func(s *subject) error {
-		specs := slices.Repeat([]endpoint.Spec{s.Spec}, 4)
-		for i := range specs {
-			specs[i].EndpointID.Name = fmt.Sprint("throttled", i)
-		}
-		network := simulator.VirtualNetwork{SubscriptionID: s.Simulator.AddSubscription(simulator.AzureRoleOwner)}
-		subnet, err := privatelink.ParseSubnetID(s.Simulator.AddVirtualNetwork(network))
-		specs = append(specs, endpoint.Spec{NodeGroup: s.Spec.NodeGroup, SubnetID: subnet, EndpointID: privatelink.PrivateEndpointID{Name: "other"}})
-		start := time.Now()
-		for result := range s.Client.ConnectAll(s.ctx, specs, &endpoint.ConnectAllOptions{Concurrency: 2}) {
-			if err = errors.Join(err, result.Err); time.Since(start) < limit.pause {
-				duringPause = append(duringPause, result.Spec.EndpointID.Name)
+	for name, run := range map[string]func(s *subject, specs []endpoint.Spec, done func(endpoint.Spec, error)){
+		"ConnectAll": func(s *subject, specs []endpoint.Spec, done func(endpoint.Spec, error)) {
+			for result := range s.Client.ConnectAll(s.ctx, specs, &endpoint.ConnectAllOptions{Concurrency: 2}) {
+				done(result.Spec, result.Err)
 			}
+		},
+		"PlanAll": func(s *subject, specs []endpoint.Spec, done func(endpoint.Spec, error)) {
+			for result := range s.Client.PlanAll(s.ctx, specs, &endpoint.PlanAllOptions{Concurrency: 2}) {
+				done(result.Spec, result.Err)
+			}
+		},
+	} {
+		limit := networkLimit{pause: 10 * time.Minute, at: 1}
+		var duringPause []string
+		_, _, err := limit.run(t, endpointtest.Options{}, time.Hour, func(s *subject) error {
+			specs := slices.Repeat([]endpoint.Spec{s.Spec}, 4)
+			for i := range specs {
+				specs[i].EndpointID.Name = fmt.Sprint("throttled", i)
+			}
+			network := simulator.VirtualNetwork{SubscriptionID: s.Simulator.AddSubscription(simulator.AzureRoleOwner)}
+			subnet, err := privatelink.ParseSubnetID(s.Simulator.AddVirtualNetwork(network))
+			specs = slices.Insert(specs, 3, endpoint.Spec{NodeGroup: s.Spec.NodeGroup, SubnetID: subnet, EndpointID: privatelink.PrivateEndpointID{Name: "other"}})
+			start := time.Now()
+			run(s, specs, func(spec endpoint.Spec, failed error) {
+				if err = errors.Join(err, failed); time.Since(start) < limit.pause {
+					duringPause = append(duringPause, spec.EndpointID.Name)
+				}
+			})
+			return err
+		})
+		if err != nil || limit.early != 0 || !slices.Equal(duringPause, []string{"other"}) {
+			t.Errorf("%s: got %v; during the pause, %q finished and %d requests were throttled", name, err, duringPause, limit.early)
 		}
-		return err
-	})
-	if err != nil || limit.early != 0 || !slices.Equal(duringPause, []string{"other"}) {
-		t.Errorf("got %v; during the pause, %q finished and %d requests were throttled", err, duringPause, limit.early)
 	}
 }

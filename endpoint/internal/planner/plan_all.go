@@ -46,7 +46,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 			}
 		}()
 		specs := model.CompleteSpecs(specs...)
-		view, slots := newPlanView(c.Client, specs), make(chan struct{}, concurrency)
+		view, slots := newPlanView(c.Client, specs), newSlots(concurrency, specs)
 		conflicts := model.Conflicts(specs)
 		for i, spec := range specs {
 			err := errs.JoinProblems(model.OpCheckSpec, spec.EndpointID.String(), problem, spec.NodeGroup.Validate(), spec.Validate(), conflicts[i])
@@ -63,12 +63,11 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 				var plan Plan
 				var room capacity
 				err := errs.CatchPanic("plan endpoint", spec.EndpointID.String(), func() (err error) {
-					select {
-					case slots <- struct{}{}:
-						defer func() { <-slots }()
-					case <-working.Done():
-						return errs.AsError("plan endpoint", run.Resource(), working.Err())
+					release, err := slots.acquire(working, spec)
+					if err != nil {
+						return errs.AsError("plan endpoint", run.Resource(), err)
 					}
+					defer release()
 					plan, err = run.plan(working)
 					room = run.capacityFor(working, plan)
 					return err
