@@ -15,9 +15,7 @@ func (r *Run) NeedsCleanup() bool { return len(r.leftovers) > 0 }
 func (r *Run) cleanupWarning() []Warning {
 	orphans := slices.Clone(r.leftovers)
 	for _, o := range r.deletions.Orphans {
-		if !o.Reused {
-			orphans = append(orphans, endpoint.Spec{EndpointID: o.PrivateEndpointID, NodeGroup: o.NodeGroup})
-		}
+		orphans = append(orphans, endpoint.Spec{EndpointID: o.PrivateEndpointID, NodeGroup: o.NodeGroup})
 	}
 	if len(orphans) == 0 {
 		return nil
@@ -36,18 +34,11 @@ func (r *Run) cleanupWarning() []Warning {
 	}}
 }
 
-// warnOfOrphans warns of the leftover registrations that cleanupWarning does not cover.
-func (r *Run) warnOfOrphans() {
+// warnOfUnchecked warns of the registrations that the plan could not check.
+func (r *Run) warnOfUnchecked() {
 	unchecked := groups{}
 	for _, o := range r.deletions.Unchecked {
 		unchecked.add(o.NodeGroup.Cluster, endpoint.Spec{EndpointID: o.PrivateEndpointID})
 	}
 	r.warnOfEach(unchecked, "may have a leftover registration at cluster %s, whose endpoint service could not be read; unless that cluster is being deleted, check it with {Client.Audit}")
-	reused := groups{}
-	for _, o := range r.deletions.Orphans {
-		if o.Reused {
-			reused.add("node group "+o.NodeGroup.ID+" of cluster "+o.NodeGroup.Cluster, endpoint.Spec{EndpointID: o.PrivateEndpointID})
-		}
-	}
-	r.warnOfEach(reused, "still registered at %s, but the name is now used for another cluster or node group; delete the old registration on the Networking page of the TiDB Cloud console")
 }
