@@ -256,6 +256,19 @@ func TestOneFailureDoesNotStopTheOthers(t *testing.T) {
 	})
 }
 
+func TestLeavingTheLoopStopsTheDeletions(t *testing.T) {
+	run(t, "two deletions for one name", steps(orphaned, ofDeletedCluster), func(t *testing.T, w *fixture.Clouds) {
+		from := len(w.Sim.Journal())
+		for range w.Client.DeleteFindings(t.Context(), audit(t, w), nil) {
+			break
+		}
+		time.Sleep(time.Hour)
+		if got := w.ChangesSince(from); !slices.Equal(got, []endpoint.Action{endpoint.ActionUnregister}) {
+			t.Errorf("got the changes %v, want only the deletion of the registration", got)
+		}
+	})
+}
+
 func TestDryRunSendsNoRequest(t *testing.T) {
 	run(t, "orphaned", orphaned, func(t *testing.T, w *fixture.Clouds) {
 		findings := audit(t, w)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // interruption is what happens to one request, and how the caller recovers.
@@ -31,7 +32,8 @@ func TestEveryInterruptionPoint(t *testing.T) {
 		"response lost":           {delivered: true},
 	} {
 		for kind, leftover := range leftovers {
-			if testing.Short() && (!in.newAudit || kind != "rejected") {
+			sample := in.newAudit && (!testing.Short() || kind == "rejected")
+			if !sample && !testsize.Full() {
 				continue
 			}
 			for at, reached := int64(1), true; reached; at++ {

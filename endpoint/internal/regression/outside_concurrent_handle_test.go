@@ -135,8 +135,8 @@ func TestThrottledWaitUntilActiveOfALeftoverAdoptsNoNeighbor(t *testing.T) {
 	})
 }
 
-// An audit finds a registration whose name now belongs to an endpoint of another cluster. The cleanup follows
-// deleteOrphan in the manual, and Azure throttles its read of the network interface for minutes. Meanwhile the
+// An audit finds a registration whose name now belongs to an endpoint of another cluster. The cleanup calls
+// Get and then Unregister, and Azure throttles its read of the network interface for minutes. Meanwhile the
 // owner moves the endpoint back to the first cluster. The cleanup must spare the new registration.
 func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 	t.Parallel()
