@@ -38,7 +38,7 @@ func TestEverythingWrongIsToldAtOnce(t *testing.T) {
 	}{
 		"paused, another region, outside the subnet": {"PAUSED", elsewhere, []error{endpoint.ErrMismatch, endpoint.ErrInvalidArgument}, []string{
 			"3 problems", "the cluster is PAUSED; resume the cluster in the TiDB Cloud console",
-			"virtual network is in japaneast, but the cluster is in eastus2; specify a subnet in eastus2 with Spec.SubnetID. " +
+			"virtual network is in japaneast, but the cluster is in eastus2; specify a subnet in eastus2. " +
 				"An application in another region can reach that subnet through virtual network peering",
 			"10.0.0.9: the address is outside the subnet; specify a free IP address in 10.9.0.0/24",
 		}},
