@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 )
@@ -46,6 +47,11 @@ func (p *Plan) Apply(ctx context.Context, options *ApplyOptions) (Result, error)
 		progress.Broken = progress.Done
 	}
 	entries, deletions, err := run.Apply(ctx, progress)
+	for _, items := range [][]fleetrun.Item{entries, deletions} {
+		for i := range items {
+			items[i].Err = errs.Comparable(items[i].Err) // before joining, so that errors.Is finds an item's Err
+		}
+	}
 	if err == nil {
 		_, err = fleetrun.Failures(slices.Concat(entries, deletions))
 	}

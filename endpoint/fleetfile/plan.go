@@ -5,9 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
@@ -53,10 +55,19 @@ type Plan struct {
 	overview string
 }
 
-// String returns the summary, followed by a line for each change, with deletions first. Do not depend on its wording.
-func (p *Plan) String() string { return p.Summary.String() + "\n" + p.overview }
+// String returns the summary, followed by each change, with deletions first. It gives the reason for each error
+// and warning, so you can post it on a pull request in a code block. Do not depend on its wording.
+func (p *Plan) String() string {
+	var text strings.Builder
+	text.WriteString(p.Summary.String() + "\n" + p.overview)
+	for _, warning := range p.Warnings {
+		text.WriteString("warning: " + failure.Plain(warning) + "\n")
+	}
+	return text.String()
+}
 
-// Item is the plan or the result for one endpoint.
+// Item is the plan or the result for one endpoint. It encodes to and decodes from JSON, and compares with
+// cmp.Diff without options.
 type Item struct {
 	// Spec is the spec with which the endpoint is connected or deleted.
 	Spec endpoint.Spec
@@ -106,13 +117,17 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 	}
 	run.FindObstacles(ctx)
 	entries, deletions := run.PlanEntries(ctx), run.PlanDeletions()
-	if err := ctx.Err(); err != nil {
-		return nil, &endpoint.Error{Op: "plan fleet file", Found: err.Error(), Err: err}
+	all := slices.Concat(entries, deletions)
+	if ctx.Err() != nil {
+		var causes []error
+		for _, item := range all {
+			causes = append(causes, item.Err)
+		}
+		return nil, failure.Interrupted("plan fleet file", "", ctx.Err(), causes...)
 	}
 	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: textsOf(run.Warnings())}
 	plan.Warnings = append(plan.Warnings, textsOf(run.CheckTimeout(ctx))...)
-	all := slices.Concat(entries, deletions)
-	plan.Summary, plan.overview = Summary(fleetrun.Summarize(all)), fleetrun.Overview(all)
+	plan.Summary, plan.overview = Summary(fleetrun.Summarize(all)), fleetrun.OverviewWithReasons(all)
 	plan.run.Store(run)
 	return plan, run.CheckLimit()
 }
@@ -134,7 +149,7 @@ func itemsOf(items []fleetrun.Item, convert func(fleetrun.Item) Item) (all []Ite
 func finished(item fleetrun.Item) Item {
 	item.Spec.Tags = maps.Clone(item.Spec.Tags)
 	item.Spec.ApplicationSecurityGroupIDs = slices.Clone(item.Spec.ApplicationSecurityGroupIDs)
-	return Item{Spec: item.Spec, Owner: item.Owner, State: item.State, Endpoint: item.Endpoint, Err: item.Err}
+	return Item{Spec: item.Spec, Owner: item.Owner, State: item.State, Endpoint: item.Endpoint, Err: errs.Comparable(item.Err)}
 }
 
 func planned(item fleetrun.Item) Item {

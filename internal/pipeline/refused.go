@@ -7,6 +7,8 @@ import (
 	"net/http"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // RefusedError means that a request was sent repeatedly until the client or its context gave
@@ -106,7 +108,7 @@ func (p CausePolicy) Do(req *policy.Request) (*http.Response, error) {
 	}
 	switch {
 	case tally.Held != nil:
-		return resp, fmt.Errorf("%w; stopped waiting: %w", tally.Held, err)
+		return resp, fmt.Errorf("%w; stopped waiting: %w", tally.Held, failure.Mark(failure.ErrInterrupted, err))
 	case tally.last != nil && tally.last.StatusCode >= 400:
 		return resp, tally.Refused(p.NewError(tally.last), err)
 	}

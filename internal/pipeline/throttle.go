@@ -48,6 +48,9 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 	for tries := 0; ; {
 		tally.Sending()
 		resp, err := req.Next()
+		if IsCertificateError(err) {
+			tally.Held = err // the cause to report if the context ends before the next try
+		}
 		if err != nil {
 			return resp, err
 		}

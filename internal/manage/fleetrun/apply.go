@@ -108,7 +108,9 @@ func (r *Run) connect(ctx context.Context, progress Progress) []Item {
 		} else if did.Created {
 			item.Owner = cmp.Or(item.Owner, ownertag.Value(item.Spec.Tags, ownertag.Fleet))
 		}
-		progress.done(ctx, *item)
+		reported := *item
+		reported.State = result.State // the item's own state is read again at the end
+		progress.done(ctx, reported)
 	}
 	r.warnOfTags(entries, record)
 	r.warnOfLostOwners(entries, record)

@@ -19,6 +19,9 @@ import (
 // readOwners reads who owns the endpoint of each entry, and warns of those that the fleet will not own.
 func (r *Run) readOwners(ctx context.Context, specs []endpoint.Spec) {
 	r.members = r.fleet.Members(ctx, specs)
+	if ctx.Err() != nil {
+		return // only the errors of the members show what used up the time
+	}
 	if r.file.Name == "" && !slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.MaxReplacements > 0 }) {
 		for i := range r.members {
 			r.members[i].Err = nil // the run cannot affect any owner

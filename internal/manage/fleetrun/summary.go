@@ -137,3 +137,21 @@ func Overview(items []Item) string {
 	}
 	return text.String()
 }
+
+// OverviewWithReasons is like [Overview], but also has a line for each error and warning.
+func OverviewWithReasons(items []Item) string {
+	var text strings.Builder
+	for _, item := range ForReview(items) {
+		if item.Change() == ChangeNone {
+			fmt.Fprintf(&text, "  %-10s %s\n", "unchanged", failure.Plain(item.Spec.EndpointID.String()))
+		}
+		text.WriteString(Overview([]Item{item}))
+		if item.Err != nil {
+			fmt.Fprintf(&text, "      %s: %s\n", problem.Code(item.Err), failure.Plain(failure.Plainly(item.Err)))
+		}
+		for _, warning := range item.Warnings {
+			fmt.Fprintf(&text, "      warning: %s\n", failure.Plain(warning))
+		}
+	}
+	return text.String()
+}

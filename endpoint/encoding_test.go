@@ -1,0 +1,129 @@
+package endpoint_test
+
+import (
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func throughJSON[T any](t *testing.T, value T) (decoded T, text string) {
+	t.Helper()
+	data, err := json.Marshal(value)
+	fixture.Check(t, err)
+	fixture.Check(t, json.Unmarshal(data, &decoded))
+	return decoded, string(data)
+}
+
+// wantRoundTrip checks that a value survives JSON, and that its JSON contains the parts.
+func wantRoundTrip[T any](t *testing.T, value T, parts ...string) T {
+	t.Helper()
+	decoded, text := throughJSON(t, value)
+	if diff := cmp.Diff(value, decoded); diff != "" {
+		t.Errorf("%T (-original +decoded):\n%s", value, diff)
+	}
+	if _, again := throughJSON(t, decoded); again != text {
+		t.Errorf("encoded again as %s, want %s", again, text)
+	}
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%s does not contain %s", text, part)
+		}
+	}
+	return decoded
+}
+
+func TestListSurvivesJSON(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, nil)
+		for _, state := range simulator.PossibleEndpointStates() {
+			_, err := clouds.AddEndpoint(string(state), state)
+			fixture.Check(t, err)
+		}
+		all, err := clouds.Client.List(t.Context(), nil)
+		fixture.Check(t, err)
+		wantRoundTrip(t, all, `"Name":"Gone"`, `"Err":null`)
+		wantRoundTrip(t, endpoint.Listed{}, `"Endpoint":null`)
+		if cmp.Equal(all[0].Endpoint, all[1].Endpoint) || cmp.Equal(all[0], endpoint.Listed{}) {
+			t.Error("different endpoints are equal")
+		}
+
+		fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Status: 503, Times: -1}))
+		all, _ = clouds.Client.List(t.Context(), nil)
+		decoded := wantRoundTrip(t, all, `"Code":"Unavailable"`, `"Origin":"azure"`)[0]
+		if !errors.Is(decoded.Err, endpoint.ErrTemporary) || decoded.Endpoint.String() != "Active (Unknown)" {
+			t.Errorf("decoded %v with the error %v", decoded.Endpoint, decoded.Err)
+		}
+
+		clouds.Simulator.ClearFaults()
+		fixture.Check(t, all[0].Endpoint.Refresh(t.Context(), nil))
+		if got := all[0].Endpoint.String(); got != "Active (Active)" {
+			t.Errorf("after the outage: got %s", got)
+		}
+	})
+}
+
+func TestResultsSurviveJSON(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateRejected})
+		ctx, spec := t.Context(), clouds.Spec
+		service, err := clouds.Client.Service(ctx, spec.NodeGroup, nil)
+		fixture.Check(t, err)
+		if err := wantRoundTrip(t, service, `"Region":"eastus2"`).Refresh(ctx, nil); !errors.Is(err, endpoint.ErrInvalidArgument) {
+			t.Errorf("refreshing a decoded service: got %v, want ErrInvalidArgument", err)
+		}
+
+		entry := fleetfile.Entry{Endpoint: spec.EndpointID.Name, Cluster: spec.NodeGroup.Cluster, Subnet: spec.SubnetID.String()}
+		plan, err := fleetfile.NewPlan(ctx, clouds.Client, &fleetfile.File{Endpoints: []fleetfile.Entry{entry}}, nil)
+		fixture.Check(t, err)
+		wantRoundTrip(t, plan, `"Code":"Unusable"`)
+		result, _ := plan.Apply(ctx, nil)
+		wantRoundTrip(t, result, `"Code":"Unusable"`, `"State":"Rejected"`)
+
+		planned, _ := throughJSON(t, slices.Collect(clouds.Client.PlanAll(ctx, []endpoint.Spec{spec}, nil)))
+		connected, _ := throughJSON(t, slices.Collect(clouds.Client.ConnectAll(ctx, []endpoint.Spec{spec}, nil)))
+		for _, err := range []error{planned[0].Err, connected[0].Err} {
+			if endpoint.CodeOf(err) != endpoint.CodeUnusable {
+				t.Errorf("decoded %v, want the code Unusable", err)
+			}
+		}
+	})
+}
+
+func TestValuesInLogs(t *testing.T) {
+	t.Parallel()
+	clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDisconnected, Simulator: simulator.Options{Clock: simulator.Manual()}})
+	listed, err := clouds.Client.Get(t.Context(), clouds.Spec, nil)
+	fixture.Check(t, err)
+	service, err := clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+	fixture.Check(t, err)
+	for _, test := range []struct {
+		value      any
+		text, json string
+	}{
+		{listed, "tidb (Disconnected)", `"Name":"tidb"`},
+		{listed.Endpoint, "tidb (Disconnected)", `"State":"Disconnected"`},
+		{service, listed.Service.NodeGroup.String() + " (Active)", `"Status":"ACTIVE"`},
+		{(*endpoint.Endpoint)(nil), "value=<nil>", `"value":null`},
+	} {
+		var asText, asJSON strings.Builder
+		slog.New(slog.NewTextHandler(&asText, nil)).Info("read", "value", test.value)
+		slog.New(slog.NewJSONHandler(&asJSON, nil)).Info("read", "value", test.value)
+		if !strings.Contains(asText.String(), test.text) || !strings.Contains(asJSON.String(), test.json) {
+			t.Errorf("want %s and %s in:\n%s%s", test.text, test.json, &asText, &asJSON)
+		}
+	}
+}
