@@ -165,7 +165,7 @@ func (s *reconcileState) noteRemoved(r removal, run call) {
 			s.keepRegistration(left.ID, run.Resource())
 		}
 	case r.target.Key() != r.spec.Key():
-	// The endpoint had an earlier name, so the spec's endpoint must still be checked.
+		// The endpoint had an earlier name, so the spec's endpoint must still be checked.
 	case r.owned != nil && !r.owned.AtGroupOf(r.spec):
 		s.Moved = r.spec.Key()
 	default:

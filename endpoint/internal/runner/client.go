@@ -15,18 +15,20 @@ type Client struct {
 	*remote.Client
 	azure    *privatelink.Client
 	tidb     *tidbcloud.Client
-	removals unfinishedRemovals
+	removals *unfinishedRemovals
 	fleet    *ownertag.Policy // nil unless the client acts for a fleet file
 }
 
 // NewClient returns a client that reads and writes with the given clients.
 func NewClient(azure *privatelink.Client, tidb *tidbcloud.Client, options remote.Options) *Client {
-	return &Client{Client: &remote.Client{Azure: azure, TiDB: tidb, Options: options}, azure: azure, tidb: tidb}
+	return &Client{Client: &remote.Client{Azure: azure, TiDB: tidb, Options: options}, azure: azure, tidb: tidb, removals: new(unfinishedRemovals)}
 }
 
-// ForFleet returns a client that shares the reads of c, and whose runs follow a policy.
+// ForFleet returns a client that shares all the state of c, and whose runs follow a policy.
 func (c *Client) ForFleet(policy ownertag.Policy) *Client {
-	return &Client{Client: c.Client, azure: c.azure, tidb: c.tidb, fleet: &policy}
+	bound := *c
+	bound.fleet = &policy
+	return &bound
 }
 
 // hurried reports whether the deadline of a call may leave no time for a confirmation. Ask before the
