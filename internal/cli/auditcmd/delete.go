@@ -139,6 +139,7 @@ func (o *deleteOptions) run(ctx context.Context, a *base.App, s *session.Session
 		return nil, err
 	}
 
+	s.Progress.TallyStep = string(endpoint.StepDelete)
 	s.Progress.Count(report.count(resultPlanned), "deleted")
 	report.planned = false
 	for result := range s.Client.DeleteFindings(ctx, findings, nil) {

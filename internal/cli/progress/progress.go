@@ -27,6 +27,8 @@ type Display struct {
 	Named bool   // there is more than one endpoint
 	fleet *tally // nil for single endpoints
 	start time.Time
+	// TallyStep labels the lines of the tally.
+	TallyStep string
 
 	mu     sync.Mutex
 	last   string // what is waited for
@@ -44,7 +46,7 @@ type Options struct {
 
 // New returns a display that writes to out and measures time with now.
 func New(out io.Writer, now func() time.Time, o Options) *Display {
-	return &Display{out: out, now: now, Quiet: o.Quiet, live: o.Live, color: o.Live && !o.NoColor, start: now()}
+	return &Display{out: out, now: now, Quiet: o.Quiet, live: o.Live, color: o.Live && !o.NoColor, start: now(), TallyStep: "fleet"}
 }
 
 // Event is for endpoint.ClientOptions.Progress.
@@ -164,7 +166,7 @@ func (p *Display) draw() {
 	p.erase()
 	switch {
 	case !p.live:
-		fmt.Fprintf(p.out, "%7s  %-8s %s\n", p.elapsed(), "fleet", p.fleet)
+		fmt.Fprintf(p.out, "%7s  %-8s %s\n", p.elapsed(), p.TallyStep, p.fleet)
 		return
 	case p.fleet != nil:
 		fmt.Fprintf(p.out, "%7s  %s %c", p.elapsed(), p.fleet, frames[p.frame%len(frames)])

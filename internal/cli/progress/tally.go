@@ -48,5 +48,5 @@ func (p *Display) Total() {
 	p.mu.Lock()
 	text := p.fleet.String()
 	p.mu.Unlock()
-	p.Print("fleet", text)
+	p.Print(p.TallyStep, text)
 }
