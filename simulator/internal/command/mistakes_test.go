@@ -1,11 +1,15 @@
 package command
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/control"
 )
@@ -65,6 +69,26 @@ func TestMistakesWarnOrFail(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestUnreadLogDoesNotBlockRequests(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		unread, log := io.Pipe()
+		s, err := listen(t.Context(), config{listen: "127.0.0.1:0", plain: true}, log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.cleanup()
+		defer func() { _ = s.listener.Close() }()
+		r := httptest.NewRequest(http.MethodGet, s.url+"/_sim/journal?methd=PUT", nil)
+		r.RemoteAddr = "127.0.0.1:1"
+		s.http.Handler.ServeHTTP(httptest.NewRecorder(), r)
+		const want = `Warning: GET /_sim/journal: unknown parameter "methd"`
+		if line, err := bufio.NewReader(unread).ReadString('\n'); !strings.HasPrefix(line, want) {
+			t.Errorf("the log contains %q, %v; want %q", line, err, want)
+		}
+	})
 }
 
 func TestMistakeInTheScenarioFile(t *testing.T) {
