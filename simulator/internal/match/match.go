@@ -97,6 +97,9 @@ func (p Path) Match(requested string) bool {
 	if p.text == "" {
 		return true
 	}
+	if strings.Contains(p.query, "validateonly=true") {
+		return false // without its query, the pattern would also select registrations
+	}
 	segments := split(strings.ToLower(requested))
 	return p.align(len(segments), func(i, j int) bool { return glob(p.segments[i], segments[j]) })
 }

@@ -27,25 +27,34 @@ func TestPathMatch(t *testing.T) {
 	}
 }
 
+func TestValidationPatternDoesNotMatchARegistration(t *testing.T) {
+	t.Parallel()
+	const registration = "/v1beta1/clusters/1/tidbNodeGroups/2/privateEndpointConnections"
+	if ParsePath("privateEndpointConnections?validateOnly=true").Match(registration) {
+		t.Error("the pattern matches a registration")
+	}
+}
+
 func TestMistakes(t *testing.T) {
 	t.Parallel()
 	for selection, want := range map[Selection]string{
-		{Method: "put, Delete"}:                       "",
-		{Method: "ANY"}:                               "",
-		{Path: "subnet1"}:                             "",
-		{Path: "subnets/subnet"}:                      "",
-		{Path: "Microsoft.*/**"}:                      "",
-		{Path: "/adfs/**"}:                            "",
-		{Path: "/adfs/oauth2/v2.0/token"}:             "",
-		{Path: "/common/oauth2/v2.0/token"}:           "",
-		{Method: "POST", Path: "*:pauseCluster"}:      "",
-		{Method: "PUT,DELTE"}:                         `"DELTE" is not an HTTP method (did you mean "DELETE"?)`,
-		{Method: "GET", Later: true}:                  "never matches a read",
-		{Path: "privateEndpoint/*"}:                   `did you mean "privateEndpoints/*"`,
-		{Path: "/v1beta1"}:                            `did you mean "/v1beta1/*"`,
-		{Path: "/v1beta2/**"}:                         `did you mean "/v1beta1/**"`,
-		{Path: "/subscriptions/*/privateEndpoints/*"}: `did you mean "/subscriptions/**/privateEndpoints/*"`,
-		{Method: "DELETE", Path: "privateEndpoints"}:  `did you mean "privateEndpoints/*"`,
+		{Method: "put, Delete"}:                                           "",
+		{Method: "ANY"}:                                                   "",
+		{Path: "networkInterfaces/orders.*"}:                              "",
+		{Path: "subnet1"}:                                                 "",
+		{Path: "subnets/subnet"}:                                          "",
+		{Path: "Microsoft.*/**"}:                                          "",
+		{Path: "/adfs/**"}:                                                "",
+		{Path: "/adfs/oauth2/v2.0/token"}:                                 "",
+		{Path: "/common/oauth2/v2.0/token"}:                               "",
+		{Method: "POST", Path: "*:pauseCluster"}:                          "",
+		{Method: "PUT,DELTE"}:                                             `"DELTE" is not an HTTP method (did you mean "DELETE"?)`,
+		{Method: "GET", Later: true}:                                      "never matches a read",
+		{Path: "privateEndpoint/*"}:                                       `did you mean "privateEndpoints/*"`,
+		{Path: "/v1beta1"}:                                                `did you mean "/v1beta1/*"`,
+		{Path: "/v1beta2/**"}:                                             `did you mean "/v1beta1/**"`,
+		{Path: "/subscriptions/*/privateEndpoints/*"}:                     `did you mean "/subscriptions/**/privateEndpoints/*"`,
+		{Method: "DELETE", Path: "privateEndpoints"}:                      `did you mean "privateEndpoints/*"`,
 		{Operation: "registration", Path: "privateEndpointConnections/*"}: `did you mean "privateEndpointConnections"`,
 		{Cloud: "azure", Path: "/v1beta1/**"}:                             "with this cloud",
 		{Method: "PUT", Path: "*privateEndpoints*"}:                       `did you mean "privateEndpoints/*"`,

@@ -43,8 +43,15 @@ func (s Selection) Mistakes() (mistakes []string) {
 }
 
 // foreignSyntax finds the signs of a regular expression, a list or a variable that was not expanded.
-// Microsoft.* is a valid segment, but .* alone or after a plural resource type is not.
-var foreignSyntax = regexp.MustCompile(`[$|+{}<>,"']|^\^|(^|s)\.\*|\\[dws]`)
+var foreignSyntax = regexp.MustCompile(`[$|+{}<>,"']|^\^|\\[dws]`)
+
+// isForeign reports whether a segment is written in another syntax. The .* in Microsoft.* or orders.*
+// can match a name, but .* alone or after a fixed word of a route cannot.
+func isForeign(segment string) bool {
+	before, _, hasDotStar := strings.Cut(segment, ".*")
+	isWord := slices.ContainsFunc(simulated().words, func(word string) bool { return strings.EqualFold(word, before) })
+	return foreignSyntax.MatchString(segment) || hasDotStar && (before == "" || isWord)
+}
 
 func (s Selection) pathProblem() string {
 	p := ParsePath(s.Path)
@@ -59,7 +66,7 @@ func (s Selection) pathProblem() string {
 		return "begins with a method: pass the method separately"
 	case p.text == "":
 		return ""
-	case slices.ContainsFunc(p.segments, foreignSyntax.MatchString):
+	case slices.ContainsFunc(p.segments, isForeign):
 		return "can never match: a pattern is not a regular expression or a list, so write * for one segment and ** for several"
 	case s.canMatch(p):
 		return ""
