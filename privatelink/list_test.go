@@ -46,6 +46,7 @@ func TestList(t *testing.T) {
 	want := endpointSnapshot("Succeeded", "Approved")
 	untold := want
 	untold.PrivateIPAddress = ""
+	want.StaticIPAddress = true
 	for name, path := range map[string]string{"subscription": listPath, "group": groupList} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
