@@ -14,7 +14,7 @@ import (
 const (
 	opContact = "contact fleet"
 	// stuckRemedy applies to a workflow that the current workers cannot run.
-	stuckRemedy = "find the failure in the workflow's history, and deploy workers that can run the workflow. If no worker can run it, terminate the workflow and call Set to recover the fleet"
+	stuckRemedy = "if the error persists, find the failure in the workflow's history, and deploy workers that can run the workflow. If no worker can run it, terminate the workflow and call Set to recover the fleet"
 )
 
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.
