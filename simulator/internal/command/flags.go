@@ -206,6 +206,10 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	case c.version:
 		return c, nil
 	}
+	namesServer := flags.NArg() > 0 || c.env != "" || isSet(flags, "listen")
+	if c.stop && c.state != "" && !namesServer { // PRIVATELINKSIM_URL may belong to another server
+		return c, errors.New("-stop cannot find a server by its -state file; pass the server's URL, or -env with the file that the server wrote")
+	}
 	if err := setFromEnvironment(flags); err != nil {
 		return c, err
 	}

@@ -60,6 +60,17 @@ func TestStopFreesThePort(t *testing.T) {
 	}
 }
 
+func TestStopWithAStateFileLeavesAnotherServerRunning(t *testing.T) {
+	t.Setenv("PRIVATELINKSIM_URL", serving(t)["PRIVATELINKSIM_URL"])
+	if err := runStop(t, "-state", "other.json"); err == nil || !strings.Contains(err.Error(), "by its -state file") {
+		t.Errorf("got %v, want an error about -state", err)
+	}
+	t.Setenv("PRIVATELINKSIM_STATE", "state.json") // as in a container
+	if err := runStop(t); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestStopReportsAFailedSave(t *testing.T) {
 	t.Parallel()
 	state := filepath.Join(t.TempDir(), "state.json")
@@ -71,6 +82,15 @@ func TestStopReportsAFailedSave(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "cannot save the -state file") {
 			t.Errorf("got %v, want the error of the save", err)
 		}
+	}
+}
+
+func TestStopRouteNamesItsMethod(t *testing.T) {
+	t.Parallel()
+	env := serving(t)
+	response, text := send(t, trusting(t, env), newRequest(t, "GET", env["PRIVATELINKSIM_URL"]+stopPath, ""))
+	if response.StatusCode != http.StatusNotFound || !strings.Contains(text, "POST "+stopPath) {
+		t.Errorf("got %d %s, want 404 with a hint to use POST", response.StatusCode, text)
 	}
 }
 

@@ -155,7 +155,11 @@ func New(current func() World, o Options) http.Handler {
 	slices.Sort(patterns)
 	mux.HandleFunc("/", func(rw http.ResponseWriter, r *http.Request) {
 		route := r.Method + " " + r.URL.Path
-		Refuse(rw, http.StatusNotFound, route+" is not a route of the control API: run privatelinksim -help to list the routes"+nearest.Hint(route, patterns))
+		candidates := slices.DeleteFunc(slices.Clone(patterns), func(pattern string) bool { return !strings.HasSuffix(pattern, " "+r.URL.Path) })
+		if len(candidates) == 0 { // the path is wrong, not only the method
+			candidates = patterns
+		}
+		Refuse(rw, http.StatusNotFound, route+" is not a route of the control API: run privatelinksim -help to list the routes"+nearest.Hint(route, candidates))
 	})
 	return visitors{o.Host, o.Token}.only(mux)
 }

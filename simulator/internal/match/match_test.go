@@ -51,7 +51,7 @@ func TestMistakes(t *testing.T) {
 		{Method: "PUT,DELTE"}:                                             `"DELTE" is not an HTTP method (did you mean "DELETE"?)`,
 		{Method: "GET", Later: true}:                                      "never matches a read",
 		{Path: "privateEndpoint/*"}:                                       `did you mean "privateEndpoints/*"`,
-		{Path: "/v1beta1"}:                                                `did you mean "/v1beta1/*"`,
+		{Path: "/v1beta1"}:                                                `did you mean "/v1beta1/**"`,
 		{Path: "/v1beta2/**"}:                                             `did you mean "/v1beta1/**"`,
 		{Path: "/subscriptions/*/privateEndpoints/*"}:                     `did you mean "/subscriptions/**/privateEndpoints/*"`,
 		{Method: "DELETE", Path: "privateEndpoints"}:                      `did you mean "privateEndpoints/*"`,

@@ -107,5 +107,9 @@ func (p Path) corrections() []string {
 		}
 	}
 	text := strings.Join(segments, "/")
-	return []string{text, text + "/*", strings.TrimSuffix(text, "/*"), strings.ReplaceAll(text, "/*/", "/**/")}
+	below := "/*"
+	if len(p.segments) == 1 { // the root of an API, where /* would miss most requests
+		below = "/**"
+	}
+	return []string{text, text + below, strings.TrimSuffix(text, "/*"), strings.ReplaceAll(text, "/*/", "/**/")}
 }
