@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
@@ -64,11 +65,9 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 	d, rows := c.newDocument(items), [][]string{{"ENDPOINT", "STATUS", "ADDRESS", "HOST"}}
 	d.Data, d.Names = c.viewResult(entries, deletions), c.ids(entries, deletions)
 	for _, item := range entries {
-		row := []string{item.Spec.EndpointID.Name, "Not connected", "", ""}
+		row := []string{item.Spec.EndpointID.Name, failedStatus(item), "", ""}
 		if e := item.Endpoint; item.Err == nil {
 			row = []string{e.ID.Name, string(item.State), e.PrivateIPAddress, views.HostAndPort(e.Connection)}
-		} else if item.NotAdopted {
-			row[1] = "Not adopted"
 		}
 		rows = append(rows, row)
 	}
@@ -98,6 +97,17 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		err = &problem.ReportedError{Text: strings.Join(summary, ", and "), Err: err}
 	}
 	return d, err
+}
+
+// failedStatus returns the status of an entry that has failed. Its endpoint may still work.
+func failedStatus(item fleetrun.Item) string {
+	switch {
+	case item.NotAdopted:
+		return "Not adopted"
+	case item.State == endpoint.StateActive, item.State == endpoint.StateUnknown:
+		return "Not finished"
+	}
+	return "Not connected"
 }
 
 // logResult reports on stderr what has changed. It follows a table, which could push it off the screen.
