@@ -70,7 +70,7 @@ func (a *auditing) spareWorkingHosts(ctx context.Context) {
 		case user != "":
 			f.SafeToDelete = nil
 			f.Advice = "make sure that no application uses the host name " + failure.Text(f.Connection.Host) + ", which points to the IP address of the private endpoint " +
-				failure.Text(model.LastSegment(user)) + " and may still work. Then delete the registration in the TiDB Cloud console[ or with {Endpoint.Unregister}]"
+				failure.Text(model.LastSegment(user)) + " and may still work. Then delete the registration in TiDB Cloud[ with {Endpoint.Unregister}]"
 		case !a.inScope(f.Connection):
 			f.SafeToDelete = nil
 			f.Advice = "audit cluster " + failure.Text(f.NodeGroup.Cluster) + ", because one of its endpoints may have the IP address that " + failure.Text(f.Connection.Host) + " points to"
