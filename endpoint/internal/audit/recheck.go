@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
@@ -59,22 +60,23 @@ func servesAnotherService(e model.EndpointSnapshot, service model.ServiceSnapsho
 }
 
 // HostCheck finds the orphaned registrations whose host name has started to work again since an audit, because
-// Azure has given its IP address to another endpoint of the cluster. It lists each cluster once.
+// Azure has given its IP address to another endpoint of the cluster. It is safe for concurrent use.
 type HostCheck struct {
 	client   *remote.Client
 	orphaned map[string]bool // by registration ID
-	clusters map[string]clusterRegistrations
-	services remote.Cache
+	started  time.Time
+	reads    remote.Cache
 }
 
-type clusterRegistrations struct {
-	byAddress map[string][]model.Connection
-	err       error
+// clusterListKey is the cache key of a cluster's registrations during one period of [maxVerdictAge].
+type clusterListKey struct {
+	cluster string
+	period  int
 }
 
 // NewHostCheck returns a check for the findings of one audit.
 func NewHostCheck(c *remote.Client, findings []Finding) *HostCheck {
-	h := &HostCheck{client: c, orphaned: map[string]bool{}, clusters: map[string]clusterRegistrations{}}
+	h := &HostCheck{client: c, orphaned: map[string]bool{}, started: time.Now()}
 	for _, f := range findings {
 		if f.Marks(failure.OriginTiDBCloud) {
 			h.orphaned[f.Connection.ID] = true
@@ -88,14 +90,11 @@ func (h *HostCheck) Change(ctx context.Context, f Finding) (string, error) {
 	if f.Connection.Host == "" || !f.Marks(failure.OriginTiDBCloud) {
 		return "", nil
 	}
-	cluster, listed := h.clusters[f.NodeGroup.Cluster]
-	if !listed {
-		cluster.byAddress, cluster.err = h.list(ctx, f.NodeGroup.Cluster)
-		h.clusters[f.NodeGroup.Cluster] = cluster
-	}
-	others := cluster.byAddress[f.Connection.PrivateIPAddress]
+	key := clusterListKey{f.NodeGroup.Cluster, int(time.Since(h.started) / maxVerdictAge(h.client))}
+	byAddress, err := remote.Cached(&h.reads, key, func() (map[string][]model.Connection, error) { return h.list(ctx, key.cluster) })
+	others := byAddress[f.Connection.PrivateIPAddress]
 	if len(others) == 0 {
-		return "", cluster.err
+		return "", err
 	}
 	// While the registration's own endpoint has the address, the others are in other virtual networks.
 	if own, err := h.read(ctx, f.Connection); err != nil || own.inAzure() {
@@ -144,7 +143,7 @@ func (h *HostCheck) read(ctx context.Context, c model.Connection) (audited, erro
 	if err != nil {
 		return audited{}, ignoreNotFound(err)
 	}
-	service, err := remote.Cached(&h.services, c.NodeGroup, func() (*remote.Service, error) { return h.client.FindService(ctx, c.NodeGroup) })
+	service, err := remote.Cached(&h.reads, c.NodeGroup, func() (*remote.Service, error) { return h.client.FindService(ctx, c.NodeGroup) })
 	if err != nil {
 		return audited{}, err
 	}

@@ -41,11 +41,7 @@ func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dry
 		var ready []*target
 		hosts := audit.NewHostCheck(c.Client, findings)
 		for _, t := range targetsOf(findings) {
-			err := t.check()
-			if err == nil && !dryRun {
-				err = t.checkHost(ctx, hosts)
-			}
-			if err == nil && !dryRun {
+			if err := t.check(); err == nil && !dryRun {
 				ready = append(ready, t)
 			} else if !report(t, resultOf(effects.Endpoint{}, err)) {
 				return
@@ -54,7 +50,8 @@ func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dry
 		for _, batch := range batches(ready) {
 			removals := make([]fleet.Removal, len(batch))
 			for i, t := range batch {
-				removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal()}
+				checkHost := func(ctx context.Context) error { return t.checkHost(ctx, hosts) }
+				removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal(), Precondition: checkHost}
 			}
 			ctx, record := effects.NewContext(ctx)
 			for i, err := range fleet.RemoveAll(ctx, c, removals) {

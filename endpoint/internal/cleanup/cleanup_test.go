@@ -197,6 +197,19 @@ func TestStaleReadsDoNotHideAnAcceptance(t *testing.T) {
 	})
 }
 
+func TestSkipsHostNameThatStartsToWorkDuringTheConfirmation(t *testing.T) {
+	run(t, "orphaned", orphaned, func(t *testing.T, w *fixture.Clouds) {
+		findings := audit(t, w)
+		results := make(chan []endpoint.DeleteFindingsResult, 1)
+		go func() { results <- slices.Collect(w.Client.DeleteFindings(t.Context(), findings, nil)) }()
+		time.Sleep(time.Minute)
+		add(t, w, simulator.Endpoint{Name: "next", PrivateIPAddress: findings[0].Connection.PrivateIPAddress})
+		if r := (<-results)[0]; r.Err != nil || !strings.Contains(r.Skipped, "the private endpoint next") || r.Deleted.Registration {
+			t.Errorf("got %+v, the error %v and Skipped %q, want the registration to be skipped", r.Deleted, r.Err, r.Skipped)
+		}
+	})
+}
+
 func TestSkipsWhatIsNotSafe(t *testing.T) {
 	deadAlias := func(t *testing.T, w *fixture.Clouds) {
 		w.CreateByAlias(t)

@@ -17,6 +17,8 @@ type Removal struct {
 	// Spec has no node group if the endpoint's cluster has been deleted and its ID is unknown.
 	Spec model.Spec
 	Goal decide.Goal
+	// Precondition is described in [runner.Config].
+	Precondition func(context.Context) error
 }
 
 // RemoveAll schedules removals as ConnectAll schedules connections. It yields the index and the error of
@@ -50,7 +52,7 @@ func (f *scheduler) addRemoval(index int, removal Removal) *member {
 	if removal.Spec.NodeGroup == (model.NodeGroupID{}) {
 		source = deletedCluster{source}
 	}
-	m.Run = runner.New(runner.Config{Client: f.client, Source: source, Spec: removal.Spec, Goal: removal.Goal, Scheduled: true})
+	m.Run = runner.New(runner.Config{Client: f.client, Source: source, Spec: removal.Spec, Goal: removal.Goal, Precondition: removal.Precondition, Scheduled: true})
 	f.members[removal.Spec.Key()] = m
 	f.enqueue(m, time.Time{})
 	return m
