@@ -76,7 +76,11 @@ func (s Suggester) fix(ctx context.Context, spec endpoint.Spec, found endpoint.L
 		return s.reconnect(spec, found)
 	case found.State == endpoint.StateFailed, found.State == endpoint.StateWrongAddress, dead(e), recreatedInAzure:
 		spec.MaxReplacements = 1
-		return base.Suggestion{Purpose: "To replace the endpoint and keep its settings", Command: s.connect(spec)}
+		purpose := "To replace the endpoint and keep its settings"
+		if e.ConnectionStatus == privatelink.ConnectionStatusApproved {
+			purpose = "A replacement interrupts any application that connects to the endpoint's IP address. " + purpose
+		}
+		return base.Suggestion{Purpose: purpose, Command: s.connect(spec)}
 	}
 	return base.Suggestion{}
 }
@@ -98,16 +102,17 @@ func (s Suggester) reconnect(spec endpoint.Spec, found endpoint.Listed) base.Sug
 // restore returns the command for an endpoint that was deleted in Azure. Only its IP address is still known.
 func (s Suggester) restore(ctx context.Context, spec endpoint.Spec) base.Suggestion {
 	spec.MaxReplacements = 1
+	purpose := "Azure no longer has the endpoint's settings, so add any --nic, --tag and --asg flags that it needs. "
 	subnet, inside := s.subnetOfAddress(ctx, spec)
 	if inside {
 		spec.SubnetID = subnet
 		if free, err := s.session.Azure.GetIPAddressAvailability(ctx, subnet, spec.PrivateIPAddress, nil); err == nil && !free {
+			purpose += "The command deletes the old host name, which still works if another endpoint of the cluster now has " + spec.PrivateIPAddress + ". "
 			spec.PrivateIPAddress = ""
 		}
 	} else if spec.SubnetID.Name != "" {
 		spec.PrivateIPAddress = ""
 	}
-	purpose := "Azure no longer has the endpoint's settings, so add any --nic, --tag and --asg flags that it needs. "
 	if spec.SubnetID.Name == "" {
 		purpose += "Replace " + subnetPlaceholder + " with the resource ID of its subnet. "
 	}
