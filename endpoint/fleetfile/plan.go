@@ -35,7 +35,8 @@ type PlanOptions struct {
 	// MaxDeletions rejects a plan with more deletions. The default is half of the fleet with Prune, and no
 	// limit with Delete.
 	MaxDeletions *int
-	// Concurrency is the maximum number of concurrent requests to each cloud. The default is 16.
+	// Concurrency limits the concurrent requests that connect or delete endpoints, for each cloud. The default
+	// is 16. It does not limit bulk reads from Azure, which have a fixed limit for each subscription.
 	Concurrency int
 }
 

@@ -33,7 +33,7 @@ func (o *options) register(flags *pflag.FlagSet) {
 	flags.VarP(&o.file, "file", "f", "Path to the YAML or JSON fleet `file`, or - for stdin")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Show planned changes without applying them (exit code 3 if there are any)")
 	flags.BoolVar(&o.changesOnly, "changes-only", false, "With --dry-run, omit the entries that have no change, warning or error")
-	flags.IntVar(&o.Concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud (default 16)")
+	flags.IntVar(&o.Concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud, excluding bulk reads (default 16)")
 	flags.BoolVar(&o.updateTags, "update-tags", false, "Apply the file's tags to existing endpoints, and keep their other tags")
 	flags.BoolVar(&o.Adopt, "adopt", false, "Make this fleet the owner of the listed endpoints that have no owner")
 	base.PastedVar(flags, &o.AdoptFrom, "adopt-from", "Take over the listed endpoints that the fleet with this `name` owns")

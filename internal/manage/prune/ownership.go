@@ -26,7 +26,7 @@ import (
 type Fleet struct {
 	Name   string
 	Client *endpoint.Client
-	// Concurrency limits the concurrent requests to each cloud; 0 is the default.
+	// Concurrency limits the concurrent requests to each cloud, excluding bulk reads; 0 is the default.
 	Concurrency int
 	// Abort, unless it is nil, makes [Fleet.Delete] treat a cancellation like a deadline. Closing it then ends
 	// the grace period.
