@@ -130,7 +130,7 @@ func TestCallsFailAtOnceIfTheyCannotWait(t *testing.T) {
 	t.Parallel()
 	names := []string{"Client.Connect", "Client.ConnectAll", "Client.Disconnect"}
 	forEachRequest(t, names, func(t *testing.T, options endpointtest.Options, run operation, at int, _ time.Duration) {
-		for pause, timeout := range map[time.Duration]time.Duration{9 * time.Minute: 8 * time.Minute, 11 * time.Minute: time.Hour} {
+		for pause, timeout := range map[time.Duration]time.Duration{9 * time.Minute: 8 * time.Minute, 50 * time.Minute: 30 * time.Minute} {
 			limit := networkLimit{pause: pause, at: at}
 			_, waited, err := limit.run(t, options, timeout, run)
 			if !errors.Is(err, endpoint.ErrRateLimited) || !strings.Contains(err.Error(), "try again in "+pause.String()) {
@@ -141,6 +141,48 @@ func TestCallsFailAtOnceIfTheyCannotWait(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A pause of more than ten minutes ends neither a throttled change nor ConnectAll.
+func TestChangesContinueAfterALongPause(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		name, method string
+		state        simulator.EndpointState
+		waits        time.Duration
+	}{
+		{"Client.Connect", http.MethodPut, "", 10 * time.Minute},
+		{"Client.Disconnect", http.MethodDelete, simulator.EndpointStateActive, 10 * time.Minute},
+		{"Client.ConnectAll", http.MethodGet, "", 25 * time.Minute},
+		{"Client.ConnectAll", http.MethodPut, "", 25 * time.Minute},
+	} {
+		options := endpointtest.Options{EndpointState: test.state}
+		usual, _, err := new(networkLimit).run(t, options, time.Hour, operations[test.name])
+		noError(t, err)
+		fault := simulator.Fault{Cloud: "azure", Method: test.method, Status: http.StatusTooManyRequests, RetryAfter: 25 * time.Minute}
+		took, _, err := new(networkLimit).run(t, options, time.Hour, withFault(fault, operations[test.name]))
+		if err != nil || (took-usual-test.waits).Abs() > 30*time.Second {
+			t.Errorf("%s, %s: got %v after %v, want success after about %v", test.name, test.method, err, took, usual+test.waits)
+		}
+	}
+}
+
+// Any large job meets pauses of a second, which must not change how it reports its timeout.
+func TestTimeoutDuringARoutinePause(t *testing.T) {
+	t.Parallel()
+	const timeout = 2500 * time.Millisecond
+	fault := simulator.Fault{Cloud: "azure", Status: http.StatusTooManyRequests, RetryAfter: time.Second, Times: -1}
+	for _, name := range []string{"Client.Connect", "Client.ConnectAll", "Client.Disconnect"} {
+		options := endpointtest.Options{EndpointState: simulator.EndpointStateActive}
+		took, _, err := new(networkLimit).run(t, options, timeout, withFault(fault, operations[name]))
+		if !errors.Is(err, context.DeadlineExceeded) || took != timeout {
+			t.Errorf("%s: got %v after %v, want the timeout", name, err, took)
+		}
+	}
+}
+
+func withFault(fault simulator.Fault, run operation) operation {
+	return func(s *subject) error { return errors.Join(s.Simulator.InjectFault(fault), run(s)) }
 }
 
 func TestStepsReturnThePause(t *testing.T) {

@@ -67,7 +67,7 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 			report(req, resp)
 			return resp, nil
 		}
-		if err := checkPause(ctx, RequestedPause(resp), RetryAfter(resp), p.maxWait()); err != nil {
+		if err := p.checkPause(ctx, resp); err != nil {
 			return resp, tally.Refused(p.NewError(resp), err)
 		}
 		report(req, resp)
@@ -111,13 +111,20 @@ func (p ThrottlePolicy) leavesToAzcore(resp *http.Response) bool {
 	return p.Retry.MaxRetries != 0 && (selectsResponses || RetryAfter(resp) == 0)
 }
 
-// checkPause returns an error that matches ErrCannotWait if the call must not wait as requested. wait is
-// the requested pause in real time.
-func checkPause(ctx context.Context, requested, wait, limit time.Duration) error {
-	if requested > limit {
+// checkPause returns an error that matches ErrCannotWait if the call must not wait as a response asks.
+// Only the deadline limits a call that does its own waiting.
+func (p ThrottlePolicy) checkPause(ctx context.Context, resp *http.Response) error {
+	requested := RequestedPause(resp)
+	if limit := p.maxWait(); requested > limit && !yieldsPauses(ctx) {
 		return fmt.Errorf("%w %v as Retry-After asks, because the limit is %v", ErrCannotWait, requested, limit)
 	}
-	if deadline, ok := ctx.Deadline(); ok && wait > 0 && wait >= time.Until(deadline) {
+	return checkDeadline(ctx, requested, RetryAfter(resp))
+}
+
+// checkDeadline returns an error that matches ErrCannotWait if a pause ends after the deadline. wait is the
+// requested pause in real time. A large job that runs out of time during a routine pause times out as usual.
+func checkDeadline(ctx context.Context, requested, wait time.Duration) error {
+	if deadline, ok := ctx.Deadline(); ok && requested > routinePause && wait >= time.Until(deadline) {
 		return fmt.Errorf("%w %v as Retry-After asks, because the timeout ends sooner", ErrCannotWait, requested)
 	}
 	return nil

@@ -68,19 +68,19 @@ func reportPause(ctx context.Context, p Pause, wait time.Duration) {
 }
 
 // CheckPause returns an error that matches [ErrCannotWait] if Azure has throttled a request of the call to a
-// subscription, and the call must not wait for the pause. It serves blocking calls that take non-blocking steps.
+// subscription, and the pause ends after the deadline. It serves blocking calls that take non-blocking steps.
 func CheckPause(ctx context.Context, subscription string) error {
 	pause := callOf(ctx).requested.get(strings.ToLower(subscription))
 	left := time.Until(pause.until)
 	if left <= 0 {
 		return nil
 	}
-	return checkPause(ctx, pause.inCloudTime(left), left, pause.limit)
+	return checkDeadline(ctx, pause.inCloudTime(left), left)
 }
 
 // YieldPauses returns the context for a blocking call that does its own waiting for a throttled subscription.
-// A request then returns the 429 at once, with [ErrCannotWait] if the call must not wait. YieldPauses has no
-// effect on a context from [Once], whose call does not block.
+// A request then returns the 429 at once, with [ErrCannotWait] if the pause ends after the deadline.
+// YieldPauses has no effect on a context from [Once], whose call does not block.
 func YieldPauses(ctx context.Context) context.Context {
 	if IsOnce(ctx) {
 		return ctx

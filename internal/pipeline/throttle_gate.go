@@ -51,7 +51,11 @@ func (g *GatePolicy) Do(req *policy.Request) (*http.Response, error) {
 		return resp, err
 	}
 	tally.throttled = subscription
-	pause := newActivePause(resp, g.Throttle.maxWait())
+	pause := newActivePause(resp)
+	if yieldsPauses(ctx) && g.Throttle.checkPause(ctx, resp) == nil {
+		// A run continues after the longest wait, even if Azure has asked for more.
+		pause.until = time.Now().Add(min(RetryAfter(resp), g.Throttle.maxWait()))
+	}
 	own.extend(subscription, pause)
 	if blocks && g.Throttle.retriesAfter(resp) {
 		g.shared.extend(subscription, pause)
@@ -73,16 +77,15 @@ func pausesSubscription(resp *http.Response) bool {
 // activePause is the end of a pause, with the response that requested it.
 type activePause struct {
 	until  time.Time
-	limit  time.Duration // the longest pause that the client waits for
-	speed  float64       // of the cloud's clock
+	speed  float64 // of the cloud's clock
 	header http.Header
 	body   []byte
 }
 
-func newActivePause(resp *http.Response, limit time.Duration) activePause {
+func newActivePause(resp *http.Response) activePause {
 	wait := RetryAfter(resp)
 	body, _ := runtime.Payload(resp) // azcore has buffered it
-	return activePause{time.Now().Add(wait), limit, float64(RequestedPause(resp)) / float64(wait), resp.Header.Clone(), body}
+	return activePause{time.Now().Add(wait), float64(RequestedPause(resp)) / float64(wait), resp.Header.Clone(), body}
 }
 
 func (p activePause) inCloudTime(d time.Duration) time.Duration {
