@@ -130,6 +130,23 @@ func TestStepAtTheRateLimitKeepsItsResult(t *testing.T) {
 	})
 }
 
+// A throttled step returns at once, so that the workflow waits on a timer instead of occupying a worker.
+func TestStepReturnsThePause(t *testing.T) {
+	t.Parallel()
+	for _, pause := range []time.Duration{64 * time.Second, 13 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			d := drive(t)
+			d.must(d.clouds.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Status: http.StatusTooManyRequests, RetryAfter: pause}))
+			d.setSpec(d.clouds.Spec)
+			start := time.Now()
+			next := d.stepOnce().Next.Sub(start)
+			if took := time.Since(start); took != 0 || next != pause {
+				t.Errorf("the step took %v and the next is due after %v, want 0s and %v", took, next, pause)
+			}
+		})
+	}
+}
+
 // No error of a step ends the workflow: another worker may have the credentials, or know
 // the state.
 func TestStepErrors(t *testing.T) {
