@@ -2,9 +2,9 @@ package endpoint
 
 import (
 	"encoding/json"
+	"reflect"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 )
 
@@ -15,13 +15,20 @@ type encodedEndpoint struct {
 }
 
 // MarshalJSON implements [json.Marshaler], which slog's JSON handler also uses. It encodes the fields of
-// [Endpoint.Snapshot] and the [State] at the last read.
-func (e Endpoint) MarshalJSON() ([]byte, error) {
+// [Endpoint.Snapshot] and the [State] at the last read. A struct that embeds an Endpoint inherits this method, so
+// use a named field to encode the struct's other fields too.
+func (e *Endpoint) MarshalJSON() ([]byte, error) {
+	if e == nil {
+		return json.Marshal(nil)
+	}
 	return json.Marshal(encodedEndpoint{e.Snapshot(), e.state()})
 }
 
 // UnmarshalJSON implements [json.Unmarshaler]. Like the result of [FromSnapshot], the endpoint cannot send requests.
 func (e *Endpoint) UnmarshalJSON(data []byte) error {
+	if e == nil {
+		return &json.InvalidUnmarshalError{Type: reflect.TypeFor[*Endpoint]()}
+	}
 	var decoded encodedEndpoint
 	if err := json.Unmarshal(data, &decoded); err != nil {
 		return err
@@ -40,10 +47,18 @@ func (e *Endpoint) Equal(other *Endpoint) bool {
 }
 
 // MarshalJSON implements [json.Marshaler], which slog's JSON handler also uses. It encodes [EndpointService.Snapshot].
-func (s EndpointService) MarshalJSON() ([]byte, error) { return json.Marshal(s.Snapshot()) }
+func (s *EndpointService) MarshalJSON() ([]byte, error) {
+	if s == nil {
+		return json.Marshal(nil)
+	}
+	return json.Marshal(s.Snapshot())
+}
 
 // UnmarshalJSON implements [json.Unmarshaler]. The service has a snapshot, but cannot send requests.
 func (s *EndpointService) UnmarshalJSON(data []byte) error {
+	if s == nil {
+		return &json.InvalidUnmarshalError{Type: reflect.TypeFor[*EndpointService]()}
+	}
 	var decoded ServiceSnapshot
 	if err := json.Unmarshal(data, &decoded); err != nil {
 		return err
@@ -61,68 +76,4 @@ func (s *EndpointService) Equal(other *EndpointService) bool {
 	a.CreatingSince = a.CreatingSince.UTC()
 	b.CreatingSince = b.CreatingSince.UTC()
 	return a == b
-}
-
-// MarshalJSON implements [json.Marshaler]. Err is null, or has the fields of an [Error] without its cause,
-// its "Code", and in "Is" the names of the sentinels that it matches.
-func (l Listed) MarshalJSON() ([]byte, error) {
-	type fields Listed
-	return json.Marshal(struct {
-		fields
-		Err *errs.Encoded
-	}{fields(l), errs.Encode(l.Err)})
-}
-
-// UnmarshalJSON implements [json.Unmarshaler]. Err keeps its text, its code and its sentinels.
-func (l *Listed) UnmarshalJSON(data []byte) error {
-	type fields Listed
-	decoded := struct {
-		*fields
-		Err *errs.Saved
-	}{fields: (*fields)(l)}
-	err := json.Unmarshal(data, &decoded)
-	l.Err = errs.Comparable(decoded.Err.Load())
-	return err
-}
-
-// MarshalJSON implements [json.Marshaler]. Err is encoded as in [Listed.MarshalJSON].
-func (r ConnectAllResult) MarshalJSON() ([]byte, error) {
-	type fields ConnectAllResult
-	return json.Marshal(struct {
-		fields
-		Err *errs.Encoded
-	}{fields(r), errs.Encode(r.Err)})
-}
-
-// UnmarshalJSON implements [json.Unmarshaler]. Err keeps its text, its code and its sentinels.
-func (r *ConnectAllResult) UnmarshalJSON(data []byte) error {
-	type fields ConnectAllResult
-	decoded := struct {
-		*fields
-		Err *errs.Saved
-	}{fields: (*fields)(r)}
-	err := json.Unmarshal(data, &decoded)
-	r.Err = errs.Comparable(decoded.Err.Load())
-	return err
-}
-
-// MarshalJSON implements [json.Marshaler]. Err is encoded as in [Listed.MarshalJSON].
-func (r PlanAllResult) MarshalJSON() ([]byte, error) {
-	type fields PlanAllResult
-	return json.Marshal(struct {
-		fields
-		Err *errs.Encoded
-	}{fields(r), errs.Encode(r.Err)})
-}
-
-// UnmarshalJSON implements [json.Unmarshaler]. Err keeps its text, its code and its sentinels.
-func (r *PlanAllResult) UnmarshalJSON(data []byte) error {
-	type fields PlanAllResult
-	decoded := struct {
-		*fields
-		Err *errs.Saved
-	}{fields: (*fields)(r)}
-	err := json.Unmarshal(data, &decoded)
-	r.Err = errs.Comparable(decoded.Err.Load())
-	return err
 }

@@ -44,6 +44,27 @@ func wantRoundTrip[T any](t *testing.T, value T, parts ...string) T {
 	return decoded
 }
 
+// wantEmbeddable checks the JSON of a struct that embeds a failed result and has the field Team.
+func wantEmbeddable(t *testing.T, row any, code endpoint.Code) {
+	t.Helper()
+	data, err := json.Marshal(row)
+	fixture.Check(t, err)
+	var got struct {
+		Team string
+		Err  struct {
+			Found string
+			Err   struct{ Code endpoint.Code }
+		}
+	}
+	fixture.Check(t, json.Unmarshal(data, &got))
+	if got.Team != "sales" || got.Err.Found == "" || got.Err.Err.Code != code {
+		t.Errorf("got %s, want the team, the error's text and the code %s", data, code)
+	}
+	if diff := cmp.Diff(row, row); diff != "" { // panics on unexported fields
+		t.Error(diff)
+	}
+}
+
 func TestListSurvivesJSON(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -55,6 +76,11 @@ func TestListSurvivesJSON(t *testing.T) {
 		all, err := clouds.Client.List(t.Context(), nil)
 		fixture.Check(t, err)
 		wantRoundTrip(t, all, `"Name":"Gone"`, `"Err":null`)
+		type row struct {
+			endpoint.Listed
+			Team string
+		}
+		wantRoundTrip(t, row{all[0], "sales"}, `"Team":"sales"`)
 		wantRoundTrip(t, endpoint.Listed{}, `"Endpoint":null`)
 		if cmp.Equal(all[0].Endpoint, all[1].Endpoint) || cmp.Equal(all[0], endpoint.Listed{}) {
 			t.Error("different endpoints are equal")
@@ -62,9 +88,9 @@ func TestListSurvivesJSON(t *testing.T) {
 
 		fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Status: 503, Times: -1}))
 		all, _ = clouds.Client.List(t.Context(), nil)
-		decoded := wantRoundTrip(t, all, `"Code":"Unavailable"`, `"Origin":"azure"`)[0]
-		if !errors.Is(decoded.Err, endpoint.ErrTemporary) || decoded.Endpoint.String() != "Active (Unknown)" {
-			t.Errorf("decoded %v with the error %v", decoded.Endpoint, decoded.Err)
+		wantEmbeddable(t, row{all[0], "sales"}, endpoint.CodeUnavailable)
+		if got := wantRoundTrip(t, all[0].Endpoint).String(); got != "Active (Unknown)" {
+			t.Errorf("during the outage: decoded %s", got)
 		}
 
 		clouds.Simulator.ClearFaults()
@@ -89,18 +115,40 @@ func TestResultsSurviveJSON(t *testing.T) {
 		entry := fleetfile.Entry{Endpoint: spec.EndpointID.Name, Cluster: spec.NodeGroup.Cluster, Subnet: spec.SubnetID.String()}
 		plan, err := fleetfile.NewPlan(ctx, clouds.Client, &fleetfile.File{Endpoints: []fleetfile.Entry{entry}}, nil)
 		fixture.Check(t, err)
-		wantRoundTrip(t, plan, `"Code":"Unusable"`)
-		result, _ := plan.Apply(ctx, nil)
-		wantRoundTrip(t, result, `"Code":"Unusable"`, `"State":"Rejected"`)
-
-		planned, _ := throughJSON(t, slices.Collect(clouds.Client.PlanAll(ctx, []endpoint.Spec{spec}, nil)))
-		connected, _ := throughJSON(t, slices.Collect(clouds.Client.ConnectAll(ctx, []endpoint.Spec{spec}, nil)))
-		for _, err := range []error{planned[0].Err, connected[0].Err} {
-			if endpoint.CodeOf(err) != endpoint.CodeUnusable {
-				t.Errorf("decoded %v, want the code Unusable", err)
-			}
+		if !cmp.Equal(plan, plan) || cmp.Equal(plan, &fleetfile.Plan{}) {
+			t.Error("a plan must equal itself and differ from an empty plan")
 		}
+		result, _ := plan.Apply(ctx, nil)
+		for _, item := range []fleetfile.Item{plan.Entries[0], result.Entries[0]} {
+			wantEmbeddable(t, struct {
+				fleetfile.Item
+				Team string
+			}{item, "sales"}, endpoint.CodeUnusable)
+		}
+
+		specs := []endpoint.Spec{spec}
+		wantEmbeddable(t, struct {
+			endpoint.PlanAllResult
+			Team string
+		}{slices.Collect(clouds.Client.PlanAll(ctx, specs, nil))[0], "sales"}, endpoint.CodeUnusable)
+		wantEmbeddable(t, struct {
+			endpoint.ConnectAllResult
+			Team string
+		}{slices.Collect(clouds.Client.ConnectAll(ctx, specs, nil))[0], "sales"}, endpoint.CodeUnusable)
 	})
+}
+
+func TestEmbeddedNilPointersInJSON(t *testing.T) {
+	t.Parallel()
+	for _, value := range []any{&struct{ *endpoint.Endpoint }{}, &struct{ *endpoint.EndpointService }{}} {
+		if data, err := json.Marshal(value); err != nil || string(data) != "null" {
+			t.Errorf("encoding %T: got %s and %v, want null", value, data, err)
+		}
+		var invalid *json.InvalidUnmarshalError
+		if err := json.Unmarshal([]byte("{}"), value); !errors.As(err, &invalid) {
+			t.Errorf("decoding %T: got %v, want an InvalidUnmarshalError", value, err)
+		}
+	}
 }
 
 func TestValuesInLogs(t *testing.T) {

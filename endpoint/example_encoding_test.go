@@ -10,7 +10,7 @@ import (
 )
 
 // Send a list from a server to a client that has no cloud credentials.
-func ExampleListed_UnmarshalJSON() {
+func ExampleListed_json() {
 	client, _ := exampleEndpoints()
 	all, err := client.List(context.Background(), nil)
 	if err != nil {
@@ -21,12 +21,22 @@ func ExampleListed_UnmarshalJSON() {
 		log.Fatal(err)
 	}
 
-	var received []endpoint.Listed
+	// JSON cannot be decoded into an error, so give Err a concrete type.
+	var received []struct {
+		endpoint.Listed
+		Err *struct {
+			Found string
+			Cause struct{ Code endpoint.Code } `json:"Err"`
+		}
+	}
 	if err := json.Unmarshal(body, &received); err != nil {
 		log.Fatal(err)
 	}
 	for _, e := range received {
 		fmt.Println(e.ClusterName, e.Endpoint, e.Endpoint.Snapshot().PrivateIPAddress)
+		if e.Err != nil {
+			fmt.Println("not checked:", e.Err.Cause.Code, e.Err.Found)
+		}
 	}
 	// Output:
 	// prod billing (Discovered) 10.0.0.4

@@ -7,8 +7,11 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/listing"
 )
 
-// Listed is an endpoint with its state at the time of [Client.List] or [Client.Get]. It encodes to and
-// decodes from JSON, and compares with cmp.Diff without options.
+// Listed is an endpoint with its state at the time of [Client.List] or [Client.Get]. It compares with
+// cmp.Diff without options.
+//
+// In JSON, Err has the fields of an [Error]. Its cause is reduced to "Code" and to "Is", the names of the
+// sentinels that it matches. To decode a Listed, embed it and give Err a concrete type, as in the example.
 type Listed struct {
 	// Endpoint provides the details, such as the host name. Use [Endpoint.Accept] to accept it, or pass
 	// [Endpoint.Spec] to [Client.Disconnect] to delete it.

@@ -1,12 +1,14 @@
 package errs
 
 import (
+	"cmp"
+	"encoding/json"
 	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
-// Encoded is an error in the JSON of a public result. It decodes as a [Saved].
+// Encoded is an error in the JSON of a fleet member. It decodes as a [Saved].
 type Encoded struct {
 	failure.Error
 	Is   []string     `json:",omitempty"`
@@ -24,27 +26,35 @@ func Encode(err error) *Encoded {
 	return &Encoded{fields, s.Is, failure.CodeOf(err)}
 }
 
-// Comparable returns an equivalent of err that go-cmp can compare without options. It returns nil and its own
-// results unchanged.
+// Comparable returns an equivalent of err that go-cmp can compare without options, and whose JSON has its code.
+// It returns nil and its own results unchanged.
 func Comparable(err error) error {
-	switch typed := err.(type) {
-	case nil, *opaque:
-		return err
-	case *failure.Error:
-		if _, done := typed.Err.(*opaque); done || typed.Err == nil {
+	if err == nil {
+		return nil
+	}
+	cause := err
+	if typed, ok := err.(*failure.Error); ok {
+		if _, done := typed.Err.(*opaque); done {
 			return err
 		}
-		result := *typed
-		result.Err = &opaque{typed.Err}
-		return &result
+		cause = cmp.Or[error](typed.Err, failure.CodeUnexpected)
 	}
-	return &opaque{err}
+	result := Encode(err).Error
+	result.Err = &opaque{cause}
+	return &result
 }
 
-// opaque hides the unexported fields of an error from go-cmp.
+// opaque hides the fields of a cause from go-cmp and from JSON.
 type opaque struct{ error }
 
 func (o *opaque) Unwrap() error { return o.error }
+
+// MarshalJSON encodes the code and the sentinels. The results that contain errors must not have this method,
+// because a struct that embeds one would inherit it and lose its other fields.
+func (o *opaque) MarshalJSON() ([]byte, error) {
+	encoded := Encode(&failure.Error{Err: o})
+	return json.Marshal(Saved{Is: encoded.Is, Code: encoded.Code})
+}
 
 // Equal reports whether two errors have the same code and sentinels, which is what survives encoding.
 func (o *opaque) Equal(other *opaque) bool {
