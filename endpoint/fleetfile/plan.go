@@ -67,7 +67,7 @@ func (p *Plan) String() string {
 	return text.String()
 }
 
-// Item is the plan or the result for one endpoint. It encodes to and decodes from JSON, and compares with
+// Item is the plan or the result for one endpoint. It encodes as JSON like [endpoint.Listed], and compares with
 // cmp.Diff without options.
 type Item struct {
 	// Spec is the spec with which the endpoint is connected or deleted.
