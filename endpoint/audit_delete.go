@@ -5,6 +5,7 @@ import (
 	"iter"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/cleanup"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 )
 
 // DeleteFindingsOptions are the optional settings of [Client.DeleteFindings].
@@ -47,7 +48,7 @@ func (c *Client) DeleteFindings(ctx context.Context, findings []Finding, options
 	return func(yield func(DeleteFindingsResult) bool) {
 		dryRun := options != nil && options.DryRun
 		for i, r := range cleanup.Delete(ctx, c.engine, each(findings, Finding.in), dryRun) {
-			if !yield(DeleteFindingsResult{i, findings[i], outDeleted(r.Effects), r.Skipped, r.Err}) {
+			if !yield(DeleteFindingsResult{i, findings[i], outDeleted(r.Effects), r.Skipped, errs.Comparable(r.Err)}) {
 				return
 			}
 		}
