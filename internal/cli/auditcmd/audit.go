@@ -132,7 +132,13 @@ remains because it was skipped or because you passed --dry-run.`,
 				warnings = append(warnings, onlyClusters(audit, scope.ClusterIDs)...)
 			}
 			if deletion.on {
+				if len(clusters) > 0 {
+					warnings = append(warnings, missingCluster(err)...)
+				}
 				d, failed := deletion.run(ctx, a, s, audit, warnings)
+				if err != nil && d != nil {
+					d.Next = "" // an incomplete audit cannot show that there is nothing to delete
+				}
 				if err != nil && errors.Is(failed, exit.ErrPending) {
 					return d, err // an incomplete audit is a failure
 				}

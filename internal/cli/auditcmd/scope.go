@@ -69,7 +69,8 @@ func auditScope(ctx context.Context, s *session.Session, subscriptions, clusters
 			}
 		}
 		if len(scope.ClusterIDs) == 0 {
-			return scope, nil, errors.New("the API key cannot access any cluster on Azure, so there is nothing to compare the private endpoints with")
+			return scope, nil, errors.New("the API key cannot access any cluster on Azure, so there is nothing to compare the private endpoints with; " +
+				"to delete an endpoint of a deleted cluster, run tidbprivatelink disconnect with that cluster's ID and the endpoint's subnet")
 		}
 	}
 	for _, subscription := range slices.Sorted(maps.Keys(others)) {
@@ -84,6 +85,15 @@ func auditScope(ctx context.Context, s *session.Session, subscriptions, clusters
 		warnings = append(warnings, fmt.Sprintf("skipped subscription %s, where TiDB Cloud lists %s. %s.", subscription, problem.Counted(others[subscription], "endpoint"), why))
 	}
 	return scope, warnings, nil
+}
+
+// missingCluster returns a warning if the audit failed because TiDB Cloud does not have a selected cluster.
+func missingCluster(err error) []string {
+	var cause *endpoint.Error
+	if errors.As(err, &cause) && cause.Origin == endpoint.OriginTiDBCloud && errors.Is(cause, endpoint.ErrNotFound) {
+		return []string{"to find the endpoints of a deleted cluster, run the audit with --all-clusters instead of --cluster"}
+	}
+	return nil
 }
 
 // pausedClusters returns a warning for each paused cluster. Its endpoints need no repair, so they
