@@ -78,7 +78,10 @@ func TestLeavingTheLoopStopsTheDeletions(t *testing.T) {
 		f.connect(f.spec("a"), f.spec("b"))
 		targets := f.plan(f.onlyKept()).Targets
 		targets[0].Err = prune.ErrOtherCluster // reported before any deletion
-		for range f.fleet.Delete(f.Context(), targets, nil) {
+		for _, err := range f.fleet.Delete(f.Context(), targets, nil) {
+			if !errors.Is(err, prune.ErrOtherCluster) {
+				f.Errorf("got %v, want ErrOtherCluster", err)
+			}
 			break
 		}
 		if n := f.requests("DELETE", ""); n != 0 {
