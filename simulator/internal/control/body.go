@@ -15,6 +15,9 @@ const MaxBody = 64 << 10
 
 // Body returns the body of a request, up to limit bytes. Its errors are the same with every Go version.
 func Body(rw http.ResponseWriter, r *http.Request, limit int64) io.Reader {
+	if r.Body == nil { // the caller has passed a client's request directly to the handler
+		return http.NoBody
+	}
 	return bodyReader{http.MaxBytesReader(rw, r.Body, limit)}
 }
 
