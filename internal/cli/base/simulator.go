@@ -196,11 +196,25 @@ func (a *App) populate(ctx context.Context, sim *simulator.Simulator) error {
 		}
 	}
 	spec.EndpointID.Name = forgottenName
-	_, err = s.Client.Reconcile(ctx, spec, nil)
+	err = startCreation(ctx, s.Client, spec)
 	sim.Advance(creationTime)
 	if a.SampleNetworks {
 		sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: worldGroup, Name: "orders-vnet", AddressPrefix: "10.1.0.0/16"})
 		sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: worldGroup, Name: "billing-vnet", AddressPrefix: "10.2.0.0/16"})
 	}
 	return err
+}
+
+// startCreation returns when Azure is creating the private endpoint. One call of Reconcile is not
+// enough, because the rate limit can postpone its step.
+func startCreation(ctx context.Context, client *endpoint.Client, spec endpoint.Spec) error {
+	for {
+		step, err := client.Reconcile(ctx, spec, nil)
+		if err != nil || step.Action != endpoint.ActionConfirm {
+			return err
+		}
+		if err := pipeline.Sleep(ctx, step.After); err != nil {
+			return err
+		}
+	}
 }
