@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"net"
 	"net/http"
 	"testing"
 	"time"
@@ -10,6 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 )
 
 // deploy checks that the API server accepts the Deployment, and that the controller passes its probes.
@@ -19,10 +20,7 @@ func (b *testbed) deploy(t *testing.T) {
 	check(t, appsv1.AddToScheme(b.kube.Scheme()))
 	check(t, b.kube.Create(t.Context(), deployment))
 
-	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	check(t, err)
-	check(t, free.Close())
-	b.probeAddress = free.Addr().String()
+	b.probeAddress = testport.Reserve(t)
 	b.restart(t, time.Hour)
 	container := deployment.Spec.Template.Spec.Containers[0]
 	for _, probe := range []*corev1.Probe{container.LivenessProbe, container.ReadinessProbe} {

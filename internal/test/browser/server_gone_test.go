@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -34,8 +35,8 @@ func TestServerGone(t *testing.T) {
 	t.Parallel()
 	old := simulator.New(&simulator.Options{Clock: simulator.Speed(60), Seed: 1})
 	old.AddCluster(simulator.Cluster{DisplayName: "of-old"})
-	server := serveAt(t, "127.0.0.1:0", old)
-	address := server.Listener.Addr().String()
+	address := testport.Reserve(t)
+	server := serveAt(t, address, old)
 	b := open(t, server.URL+"/_sim/#/timeline?only=all")
 	b.until(`document.querySelectorAll('.time tbody tr').length > 0`)
 	stop(server)

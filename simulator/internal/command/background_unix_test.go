@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 )
 
 func TestBackground(t *testing.T) {
@@ -59,7 +61,7 @@ func TestBackground(t *testing.T) {
 
 func TestBackgroundLogsGatewayMessages(t *testing.T) {
 	t.Parallel()
-	args := []string{"-background", "-quiet", "-backend", freeAddress(t), "-scenario", writeScenario(t, "endpoints: [{name: web}]")}
+	args := []string{"-background", "-quiet", "-backend", testport.Reserve(t), "-scenario", writeScenario(t, "endpoints: [{name: web}]")}
 	var out strings.Builder
 	if err := run(t.Context(), "privatelinksim", Options{}, args, &out, io.Discard); err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
@@ -48,7 +49,7 @@ func TestContainer(t *testing.T) {
 	}
 	inside := func(args ...string) *exec.Cmd {
 		c := exec.CommandContext(t.Context(), "/privatelinksim", args...)
-		c.Dir, c.Env, c.SysProcAttr = "/", slices.Concat(variables, []string{"PRIVATELINKSIM_LISTEN=" + freeAddress(t)}), &syscall.SysProcAttr{Chroot: root}
+		c.Dir, c.Env, c.SysProcAttr = "/", slices.Concat(variables, []string{"PRIVATELINKSIM_LISTEN=" + testport.Reserve(t)}), &syscall.SysProcAttr{Chroot: root}
 		c.WaitDelay = patience
 		return c
 	}

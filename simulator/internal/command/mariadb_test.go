@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -28,7 +29,7 @@ func TestMariaDB(t *testing.T) {
 			t.Skipf("%v: install mariadb-server and mariadb-client", err)
 		}
 	}
-	address := freeAddress(t)
+	address := testport.Reserve(t)
 	env, lines := servingLines(t, "-quiet", "-latency", fmt.Sprint(speed), "-backend", address)
 	startMariaDB(t, address, env)
 
@@ -107,17 +108,6 @@ func inspectMariaDB(t *testing.T, client *endpoint.Client, spec endpoint.Spec, e
 	if check := report.Checks[len(report.Checks)-1]; check.Name != endpoint.CheckNameServer || check.Outcome != endpoint.OutcomePassed || !strings.Contains(check.Found, "MariaDB") {
 		t.Errorf("Inspect: %+v", check)
 	}
-}
-
-// freeAddress is one on loopback where nobody listens.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().String()
 }
 
 // startMariaDB runs a server of its own with the certificate that the simulator

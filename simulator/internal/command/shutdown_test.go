@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 )
 
 func runStop(t *testing.T, args ...string) error {
@@ -43,10 +44,9 @@ func TestStopReturnsAfterTheSave(t *testing.T) {
 	}
 }
 
-// It is not parallel, so no other test can take the port.
 func TestStopFreesThePort(t *testing.T) {
-	env := serving(t)
-	address := env["ARM_METADATA_HOSTNAME"]
+	address := testport.Reserve(t)
+	env := serving(t, "-listen", address)
 	t.Setenv("PRIVATELINKSIM_URL", env["PRIVATELINKSIM_URL"])
 	for _, args := range [][]string{nil, {"-listen", address}, {"https://" + address + "/_sim/"}} {
 		if err := runStop(t, args...); err != nil {
@@ -154,7 +154,7 @@ func TestStartWaitsForTheLock(t *testing.T) {
 
 func TestEndpointPortsAreOpenAtOnce(t *testing.T) {
 	t.Parallel()
-	env := serving(t, "-http", "-backend", freeAddress(t), "-scenario", writeScenario(t, "endpoints: [{name: a}]"))
+	env := serving(t, "-http", "-backend", testport.Reserve(t), "-scenario", writeScenario(t, "endpoints: [{name: a}]"))
 	base := env["PRIVATELINKSIM_URL"] + "/_sim/"
 	for _, want := range []int{1, 2} {
 		if _, text := call(t, http.DefaultClient, "GET", base+"endpoints", ""); strings.Count(text, `"address"`) != want {

@@ -22,17 +22,9 @@ type server struct {
 }
 
 // startServer runs a server on a file, which it creates if there is none, and waits until it
-// answers. Without an address it takes a free port.
+// answers.
 func startServer(t *testing.T, file, address string, flags ...string) *server {
 	t.Helper()
-	if address == "" {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		address = listener.Addr().String()
-		_ = listener.Close()
-	}
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		t.Fatal(err)

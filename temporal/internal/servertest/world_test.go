@@ -25,6 +25,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/temporal"
@@ -90,7 +91,7 @@ func newWorld(t *testing.T, config temporal.Config, serverFlags ...string) *worl
 	w.clouds.Config.ErrorLog = log.New(io.Discard, "", 0) // workers die while they connect
 	w.clouds.StartTLS()
 	t.Cleanup(w.clouds.Close)
-	w.server = startServer(t, w.file, "", serverFlags...)
+	w.server = startServer(t, w.file, testport.Reserve(t), serverFlags...)
 	var err error
 	w.temporal, err = client.NewLazyClient(client.Options{HostPort: w.server.address, Identity: "starter", Logger: quiet{}})
 	if err != nil {
