@@ -1,29 +1,65 @@
 package bench
 
 import (
-	"context"
+	"net/http"
+	"runtime"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// TestPrivateEndpointBounds checks that a flow takes at most 1.10 times the allocations of a
-// transport without state.
+// meter is a transport that counts the allocations of a simulator.
+type meter struct {
+	sim         *simulator.Simulator
+	allocations uint64
+}
+
+func (m *meter) count(f func()) {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	m.allocations += after.Mallocs - before.Mallocs
+}
+
+func (m *meter) Do(request *http.Request) (response *http.Response, err error) {
+	m.count(func() { response, err = m.sim.Do(request) })
+	return response, err
+}
+
+// TestPrivateEndpointBounds limits the simulator's allocations for one flow. It excludes the client's
+// allocations, which differ by a third between Go versions.
 func TestPrivateEndpointBounds(t *testing.T) {
-	const most, runs = 1.10, 2000
+	const most = 124
+	const runs = 2000
 	if race.Enabled {
 		t.Skip("the race detector allocates, too")
 	}
-	allocs := func(s *subject) float64 {
-		return testing.AllocsPerRun(runs, func() {
-			if err := s.flow(context.Background()); err != nil {
-				t.Fatal(err)
-			}
-		})
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // keeps other goroutines out of the count
+
+	var m meter
+	s := &subject{
+		settle: func() { m.count(func() { m.sim.Advance(simulator.DefaultDurations().PrivateEndpoint) }) },
+		renew: func(s *subject) {
+			var subnet, service string
+			m.count(func() { m.sim, subnet, service = world() })
+			s.client = newClient(t, m.sim.Account().SubscriptionID, m.sim.Credential(), &m)
+			s.body = endpointBody(subnet, service)
+		},
 	}
-	sim, canned := allocs(simulated(t)), allocs(cannedSubject(t))
-	t.Logf("figure: simulator %.0f, canned %.0f allocations: %.3f x", sim, canned, sim/canned)
-	if sim/canned > most {
-		t.Errorf("%.2f times the allocations of a canned transport, want at most %.2f", sim/canned, most)
+	s.renew(s)
+	for run := range 1 + runs {
+		if err := s.flow(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if run == 0 {
+			m.allocations = 0 // the first flow fills caches
+		}
+	}
+	got := m.allocations / runs
+	t.Logf("figure: the simulator makes %d allocations per flow", got)
+	if got > most {
+		t.Errorf("got %d allocations per flow, want at most %d", got, most)
 	}
 }
