@@ -153,12 +153,14 @@ remains because it was skipped or because you passed --dry-run.`,
 			if len(clusters) == 1 {
 				d.Cluster = scope.ClusterIDs[0]
 			}
-			if err == nil && len(audit.Findings) == 0 && len(clusters) > 0 && a.Width > 0 {
+			switch {
+			case len(audit.Findings) > 0:
+				err = cmp.Or(err, exit.ErrPending)
+			case err != nil:
+				d.Table = func(io.Writer) {} // an incomplete audit cannot show that there are no findings
+			case len(clusters) > 0 && a.Width > 0:
 				// The usual summary counts the endpoints of other clusters too.
 				d.Table = func(w io.Writer) { _, _ = io.WriteString(w, "No findings.\n") }
-			}
-			if err == nil && len(audit.Findings) > 0 {
-				err = exit.ErrPending
 			}
 			return d, cmp.Or(ctx.Err(), err)
 		},
