@@ -1,5 +1,5 @@
 // Routing. The URL fragment stores what is open, such as #/endpoints/orders?only=bad.
-import { useState, useEffect } from '../preact-htm.js';
+import { useState, useLayoutEffect } from '../preact-htm.js';
 
 /**
  * view selects the list. panel selects the side panel: either the view's default panel, or new,
@@ -56,7 +56,8 @@ export function go(to, replace = false) {
 /** useAddress returns the current route and re-renders when it changes. */
 export function useAddress() {
   const [at, set] = useState(() => read(location.hash));
-  useEffect(() => {
+  // useEffect would run after the first paint, and miss a navigation before it.
+  useLayoutEffect(() => {
     const f = () => set(read(location.hash));
     addEventListener('hashchange', f);
     return () => removeEventListener('hashchange', f);
