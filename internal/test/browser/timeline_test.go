@@ -167,6 +167,7 @@ func TestTimelineShowsBrokenResponses(t *testing.T) {
 	}
 	b := open(t, w.page("#/timeline"))
 	b.click("Failed requests 4")
+	b.until(`[...document.querySelectorAll('a[aria-current]')].some(link => link.innerText.startsWith('Failed requests'))`)
 	var got string
 	b.eval(`[...document.querySelectorAll('.time tr:has(.to.bad)')].map(row => row.querySelector('.name').innerText + ': ' + row.querySelector('.to').innerText).join('\n')`, &got)
 	if want := `created apps (injected fault): No response
