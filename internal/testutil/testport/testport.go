@@ -4,6 +4,7 @@ package testport
 import (
 	"net"
 	"testing"
+	"time"
 )
 
 // Reserve returns a loopback address that has no listener. A server can listen on the address any
@@ -19,15 +20,29 @@ func Reserve(t testing.TB) string {
 	address := listener.Addr().String()
 
 	// An accepted connection keeps the port in use after its listener is closed.
-	client, err := net.Dial("tcp", address)
-	if err != nil {
-		t.Fatalf("reserve %s: %v", address, err)
-	}
-	t.Cleanup(func() { _ = client.Close() })
+	dial(t, address)
 	accepted, err := listener.Accept()
 	if err != nil {
 		t.Fatalf("reserve %s: %v", address, err)
 	}
 	t.Cleanup(func() { _ = accepted.Close() })
+
+	// A child process that is starting has a copy of the listener until it calls exec. The system
+	// resets a queued connection when the last copy is closed.
+	queued := dial(t, address)
+	_ = listener.Close()
+	_ = queued.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_, _ = queued.Read(make([]byte, 1))
 	return address
+}
+
+// dial returns a connection that stays open until the test ends.
+func dial(t testing.TB, address string) net.Conn {
+	t.Helper()
+	conn, err := net.Dial("tcp", address)
+	if err != nil {
+		t.Fatalf("reserve %s: %v", address, err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn
 }
