@@ -1,7 +1,9 @@
 package command
 
 import (
+	"context"
 	"io"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -150,6 +152,35 @@ func TestStartWaitsForTheLock(t *testing.T) {
 			t.Errorf("the start took %v, want %v", waited, shutdown)
 		}
 	})
+}
+
+func TestEndpointPortsAreOpenBeforeTheReadyLine(t *testing.T) {
+	t.Parallel()
+	args := []string{"-http", "-backend", testport.Reserve(t), "-scenario", writeScenario(t, "endpoints: [{name: a}]")}
+	c, err := parseFlags("privatelinksim", Options{}, args, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := listen(t.Context(), c, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		// The context has ended by now, so serve returns at once.
+		if err := s.shutDown(context.Background(), s.serve(t.Context(), io.Discard)); err != nil {
+			t.Error(err)
+		}
+	})
+	if got := len(s.gateway.entrances); got != 1 {
+		t.Fatalf("got %d endpoint ports, want 1", got)
+	}
+	for _, port := range s.gateway.entrances {
+		conn, err := net.Dial("tcp", port.Address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = conn.Close()
+	}
 }
 
 func TestEndpointPortsAreOpenAtOnce(t *testing.T) {
