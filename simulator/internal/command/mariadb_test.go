@@ -120,7 +120,9 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 	if os.Geteuid() == 0 {
 		user = []string{"--user=root"} // it refuses to be root by accident only
 	}
-	install := append([]string{"--no-defaults", "--datadir=" + data, "--auth-root-authentication-method=normal"}, user...)
+	// At startup, MariaDB deletes all temporary tables in this directory, even those of another server.
+	tmpdir := "--tmpdir=" + folder
+	install := append([]string{"--no-defaults", "--datadir=" + data, tmpdir, "--auth-root-authentication-method=normal"}, user...)
 	if out, err := exec.CommandContext(t.Context(), "mariadb-install-db", install...).CombinedOutput(); err != nil {
 		t.Fatalf("mariadb-install-db: %v\n%s", err, out)
 	}
@@ -129,7 +131,7 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 		t.Fatal(err)
 	}
 	server := exec.Command("mariadbd", append([]string{
-		"--no-defaults", "--datadir=" + data, "--socket=" + socket, "--pid-file=" + filepath.Join(folder, "pid"),
+		"--no-defaults", "--datadir=" + data, tmpdir, "--socket=" + socket, "--pid-file=" + filepath.Join(folder, "pid"),
 		"--bind-address=127.0.0.1", "--port=" + port, "--skip-name-resolve",
 		"--ssl-cert=" + env["PRIVATELINKSIM_SERVER_CERT"], "--ssl-key=" + env["PRIVATELINKSIM_SERVER_KEY"],
 	}, user...)...)
