@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/alloctest"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -15,13 +16,7 @@ type meter struct {
 	allocations uint64
 }
 
-func (m *meter) count(f func()) {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	f()
-	runtime.ReadMemStats(&after)
-	m.allocations += after.Mallocs - before.Mallocs
-}
+func (m *meter) count(f func()) { m.allocations += alloctest.Objects(f) }
 
 func (m *meter) Do(request *http.Request) (response *http.Response, err error) {
 	m.count(func() { response, err = m.sim.Do(request) })
@@ -59,7 +54,7 @@ func TestPrivateEndpointBounds(t *testing.T) {
 	}
 	got := m.allocations / runs
 	t.Logf("figure: the simulator makes %d allocations per flow", got)
-	if got > most {
-		t.Errorf("got %d allocations per flow, want at most %d", got, most)
+	if got == 0 || got > most {
+		t.Errorf("got %d allocations per flow, want 1 to %d", got, most)
 	}
 }

@@ -7,9 +7,19 @@ import "runtime"
 // Bytes returns how many bytes f allocates, including garbage. Allocations by other goroutines are
 // counted too, so the calling test must not run in parallel.
 func Bytes(f func()) uint64 {
-	var before, after runtime.MemStats
+	before, after := measure(f)
+	return after.TotalAlloc - before.TotalAlloc
+}
+
+// Objects is like [Bytes], but returns the number of allocations.
+func Objects(f func()) uint64 {
+	before, after := measure(f)
+	return after.Mallocs - before.Mallocs
+}
+
+func measure(f func()) (before, after runtime.MemStats) {
 	runtime.ReadMemStats(&before)
 	f()
 	runtime.ReadMemStats(&after)
-	return after.TotalAlloc - before.TotalAlloc
+	return before, after
 }
