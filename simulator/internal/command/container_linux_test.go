@@ -47,9 +47,10 @@ func TestContainer(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(root, "privatelinksim")); err != nil || info.Size() > 17e6 {
 		t.Errorf("%v, %v, want at most 17 MB", info.Size(), err)
 	}
+	address := testport.Reserve(t)
 	inside := func(args ...string) *exec.Cmd {
 		c := exec.CommandContext(t.Context(), "/privatelinksim", args...)
-		c.Dir, c.Env, c.SysProcAttr = "/", slices.Concat(variables, []string{"PRIVATELINKSIM_LISTEN=" + testport.Reserve(t)}), &syscall.SysProcAttr{Chroot: root}
+		c.Dir, c.Env, c.SysProcAttr = "/", slices.Concat(variables, []string{"PRIVATELINKSIM_LISTEN=" + address}), &syscall.SysProcAttr{Chroot: root}
 		c.WaitDelay = patience
 		return c
 	}
@@ -64,7 +65,6 @@ func TestContainer(t *testing.T) {
 	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "# ready"; {
 	}
 	health := inside("-health")
-	health.Env = server.Env
 	if out, err := health.CombinedOutput(); err != nil {
 		t.Errorf("-health: %v\n%s", err, out)
 	}
