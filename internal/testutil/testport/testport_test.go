@@ -18,7 +18,8 @@ func listenOnce(t *testing.T, address string) string {
 	return listener.Addr().String()
 }
 
-// Linux assigns ports at random, so several of these listeners would get a port that was only closed.
+// Linux assigns ports at random, so several of the 500 listeners would get one of the 100 ports
+// if those ports were not reserved.
 func TestReservedPortsAreNotAssignedBetweenRestarts(t *testing.T) {
 	reserved := map[string]bool{}
 	for range 100 {
