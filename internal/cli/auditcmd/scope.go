@@ -22,7 +22,7 @@ import (
 
 // auditScope returns the subscriptions and clusters to audit. Without clusters, it selects all of them.
 // Without --subscription, it adds the subscriptions in which TiDB Cloud lists endpoints. The
-// warnings name the subscriptions that were skipped.
+// warnings name the subscriptions that were skipped, and the registrations without an IP address.
 func auditScope(ctx context.Context, s *session.Session, subscriptions, clusters []string) (scope endpoint.AuditScope, warnings []string, err error) {
 	for _, text := range clusters {
 		id, err := s.ClusterID(ctx, failure.Pasted(text))
@@ -41,11 +41,12 @@ func auditScope(ctx context.Context, s *session.Session, subscriptions, clusters
 	for _, text := range orDefault(subscriptions, s.Defaults.Subscription) {
 		scope.SubscriptionIDs = append(scope.SubscriptionIDs, failure.Pasted(text))
 	}
+	if len(scope.ClusterIDs) > 0 {
+		listed = slices.DeleteFunc(listed, func(c endpoint.Connection) bool { return !slices.Contains(scope.ClusterIDs, c.NodeGroup.Cluster) })
+	}
+	warnings = append(warnings, views.NoAddressWarning(listed...)...)
 	others := map[string]int{} // number of endpoints by subscription
 	for _, c := range listed {
-		if len(scope.ClusterIDs) > 0 && !slices.Contains(scope.ClusterIDs, c.NodeGroup.Cluster) {
-			continue
-		}
 		id, err := privatelink.ParsePrivateEndpointID(c.EndpointID)
 		if err == nil && !slices.ContainsFunc(scope.SubscriptionIDs, func(other string) bool { return strings.EqualFold(other, id.SubscriptionID) }) {
 			others[strings.ToLower(id.SubscriptionID)]++

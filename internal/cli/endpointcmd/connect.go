@@ -90,7 +90,7 @@ func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint
 		}
 		d.Warnings = append(d.Warnings, warning)
 	}
-	d.Warnings = append(d.Warnings, missingGroups(spec, ep)...)
+	d.Warnings = slices.Concat(d.Warnings, missingGroups(spec, ep), views.NoAddressWarning(ep.Snapshot().Connection))
 	return d, nil
 }
 

@@ -84,6 +84,7 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				view := d.Data.(views.Report)
 				view.Command = a.Suggestion.Command
 				d.Data = view
+				d.Warnings = views.NoAddressWarning(report.Endpoint.Connection)
 			}
 			return d, err
 		},

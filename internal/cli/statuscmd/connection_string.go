@@ -102,6 +102,7 @@ because command-line arguments are visible in the process list.`,
 			if err != nil {
 				return nil, err
 			}
+			warnings = append(warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
 			options, err := stringOptions(ctx, a, f)
 			if err != nil {
 				return nil, err

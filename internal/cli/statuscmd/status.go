@@ -109,6 +109,7 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	if endpoint.StateOf(service, e) == endpoint.StateOtherService {
 		d.Warnings = []string{belongsElsewhere(ctx, a, s, service, e)}
 	}
+	d.Warnings = append(d.Warnings, views.NoAddressWarning(e.Connection)...)
 	if reason := views.ReasonAt(service, e); wait && err == nil && reason != "" {
 		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
@@ -76,6 +77,11 @@ func (l listing) read(ctx context.Context, s *session.Session) (*output.Document
 	default:
 		warnings = append(warnings, fmt.Sprintf("cannot check whether %d of %d endpoints work: %s", len(unchecked), len(all), s.Words.Failure(unchecked[0].Err)))
 	}
+	var connections []endpoint.Connection
+	for _, e := range all {
+		connections = append(connections, e.Endpoint.Snapshot().Connection)
+	}
+	warnings = append(warnings, views.NoAddressWarning(connections...)...)
 	total, allClusters := len(all), len(l.options.ClusterIDs) == 0
 	if l.brokenOnly {
 		all = slices.DeleteFunc(all, func(e endpoint.Listed) bool { return e.State == endpoint.StateActive })
