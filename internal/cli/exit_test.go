@@ -35,7 +35,7 @@ func TestExitCodes(t *testing.T) {
 		{"connect orders --simulator --subnet " + other, exit.Failed, "Remedy: "},
 		{"service --simulator --cluster 1", exit.Failed, "Remedy: "},
 		{"audit --simulator --cluster 1", exit.Failed, "Remedy: "},
-		{"fleet -f " + missing + " --simulator", exit.Usage, missing},
+		{"fleet -f MISSING --simulator", exit.Usage, missing},
 		{"nonsense", exit.Usage, "nonsense"},
 		{"connect", exit.Usage, "missing ENDPOINT"},
 		{"service orders --simulator", exit.Usage, `unexpected argument "orders"`},
@@ -43,7 +43,7 @@ func TestExitCodes(t *testing.T) {
 		{"connect orders --nonsense", exit.Usage, "--nonsense"},
 		{"connect orders --simulator --output xml", exit.Usage, "table, json, yaml"},
 		{"connect orders --simulator --timeout -1s", exit.Usage, "--timeout"},
-		{"connect orders --simulator=" + missing + "/world.json", exit.Usage, missing},
+		{"connect orders --simulator=MISSING/world.json", exit.Usage, missing},
 		{"connect orders --simulator=", exit.Usage, "empty"},
 		{"connect orders --simulator --subnet nonsense", exit.Usage, "--subnet"},
 		{"connect orders --simulator --max-replacements -1", exit.Usage, "--max-replacements"},
@@ -66,7 +66,7 @@ func TestExitCodes(t *testing.T) {
 		{"status forgotten --simulator --wait", exit.Failed, "tidbprivatelink connect"},
 	} {
 		t.Run(test.line, func(t *testing.T) {
-			r := invoke(t, nil, "", strings.Fields(test.line)...)
+			r := invoke(t, nil, "", filledIn(test.line, "MISSING", missing)...)
 			if reached[test.code] = true; r.code != test.code || !strings.Contains(r.log, test.log) {
 				t.Errorf("exit code %d, want %d with %q, after:\n%s%s", r.code, test.code, test.log, r.out, r.log)
 			}
@@ -123,7 +123,7 @@ func interruptAndGoOn(t *testing.T, line, end string, after time.Duration, signa
 	if err := os.WriteFile(fleet, []byte(fleetdoc.Example), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := strings.Fields(strings.NewReplacer("FILE", file, "FLEET", fleet).Replace(line))
+	args := filledIn(line, "FILE", file, "FLEET", fleet)
 	if args[0] == "status" { // somebody has to accept it first
 		if r := call(interruption(t, time.Minute), nil, "", "connect", "orders", "--simulator="+file); r.code != exit.Interrupted {
 			t.Fatalf("connect ended with exit code %d:\n%s", r.code, r.log)
@@ -135,7 +135,7 @@ func interruptAndGoOn(t *testing.T, line, end string, after time.Duration, signa
 		ctx, want, first = t.Context(), exit.TimedOut, append(slices.Clone(args), "--timeout", (after+1).String())
 	}
 	r := call(ctx, nil, "", first...)
-	again := "run the same command:\n  " + problem.Program + " " + strings.Join(first, " ") + "\n"
+	again := "run the same command:\n  " + problem.CommandLine(first) + "\n"
 	if r.code != want || !strings.HasSuffix(r.log, again) || r.code == exit.Interrupted && strings.Contains(r.out, end) {
 		t.Errorf("exit code %d, want %d and at the end %q; it wrote\n%s%s", r.code, want, again, r.out, r.log)
 	}

@@ -196,6 +196,7 @@ func TestResumeCommandOfAReplacementKeepsTheEndpointInItsFleet(t *testing.T) {
 		if !ok {
 			f.Fatalf("no command to resume with:\n%s", log)
 		}
+		resume = strings.Replace(resume, problem.Quoted("--simulator="+f.state), "", 1) // run adds it
 		f.run(exit.Done, "", resume+" --timeout 30m")
 		f.fleet(exit.Done, shop("a"), "--prune --yes")
 		f.wantEndpoints("a")

@@ -19,7 +19,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden output; read the difference before you commit it")
 
-func TestMain(m *testing.M) { os.Exit(testhome.Run(m)) }
+func TestMain(m *testing.M) {
+	// The golden files have POSIX quoting, which Git Bash's variable also selects on Windows.
+	if err := os.Setenv("MSYSTEM", "MINGW64"); err != nil {
+		panic(err)
+	}
+	os.Exit(testhome.Run(m))
+}
 
 // result is how a command ended and what it wrote.
 type result struct {
@@ -47,6 +53,15 @@ func call(ctx context.Context, env map[string]string, in string, args ...string)
 	m, out, log := machineFor(env, in)
 	code := Run(ctx, args, m)
 	return result{code, out.String(), log.String()}
+}
+
+// filledIn splits a command line and then replaces its placeholders, whose values may contain spaces.
+func filledIn(line string, placeholdersAndValues ...string) []string {
+	replacer, args := strings.NewReplacer(placeholdersAndValues...), strings.Fields(line)
+	for i, arg := range args {
+		args[i] = replacer.Replace(arg)
+	}
+	return args
 }
 
 // golden compares text with a file in testdata.

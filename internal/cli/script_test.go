@@ -19,6 +19,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/crowd"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -270,6 +271,11 @@ func (s *script) expand(text string) string {
 func (s *script) normalize(text string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// Whether a path is quoted depends on the name of the temporary directory.
+	quotedDir := strings.TrimSuffix(shell.POSIXString(s.dir), "'")
+	text = regexp.MustCompile(regexp.QuoteMeta(quotedDir)+`([/\\][\w.]+)'`).ReplaceAllStringFunc(text, func(path string) string {
+		return s.dir + path[len(quotedDir):len(path)-1]
+	})
 	text = strings.ReplaceAll(text, s.dir+string(filepath.Separator), s.dir+"/")
 	longestFirst := func(a, b string) int { return cmp.Or(len(s.variables[b])-len(s.variables[a]), cmp.Compare(a, b)) }
 	for _, name := range slices.SortedFunc(maps.Keys(s.variables), longestFirst) {
