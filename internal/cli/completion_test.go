@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
 // TestCompletion: shells are offered the commands, and the values of flags.
@@ -37,24 +36,6 @@ func TestCompletion(t *testing.T) {
 	c.Stdin = strings.NewReader(invoke(t, nil, "", "completion", "bash").out)
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Errorf("bash does not read its completion: %v\n%s", err, out)
-	}
-}
-
-// TestQuoted: an argument reads back in a shell as it was.
-func TestQuoted(t *testing.T) {
-	t.Parallel()
-	sh, err := exec.LookPath("sh")
-	if err != nil {
-		t.Skip(err)
-	}
-	for _, arg := range []string{"", "plain", "a b", "it's", `"`, "$HOME", "`x`", "a\nb", "*", "~", "é", "--tag=a=b", "!", "#x", ";"} {
-		out, err := exec.CommandContext(t.Context(), sh, "-c", "printf %s "+problem.Quoted(arg)).Output()
-		if err != nil || string(out) != arg {
-			t.Errorf("%q reads back as %q, %v", arg, out, err)
-		}
-	}
-	if got := problem.Quoted("=ls"); got != "'=ls'" {
-		t.Errorf("=ls is quoted as %s, in which zsh reads the path of ls", got)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -53,17 +54,17 @@ func Render(format Format, host string, port int, p Options) (string, error) {
 	switch format {
 	case MySQLCLI:
 		return fmt.Sprintf(`mysql --connect-timeout 15 --ssl-mode=VERIFY_IDENTITY --ssl-ca=%s --tls-version="TLSv1.2" -u %s -h %s -P %d -D %s -p%s`,
-			shellQuote(ca), shellQuote(user), host, port, shellQuote(database), shellQuote(password)), nil
+			shell.POSIXPart(ca), shell.POSIXPart(user), host, port, shell.POSIXPart(database), shell.POSIXPart(password)), nil
 	case MariaDBCLI:
 		return fmt.Sprintf(`mariadb --connect-timeout 15 --ssl-ca=%s --ssl-verify-server-cert -u %s -h %s -P %d -D %s -p%s`,
-			shellQuote(ca), shellQuote(user), host, port, shellQuote(database), shellQuote(password)), nil
+			shell.POSIXPart(ca), shell.POSIXPart(user), host, port, shell.POSIXPart(database), shell.POSIXPart(password)), nil
 	case MyCLI:
 		ask := ""
 		if password != "" {
-			ask = " -p" + shellQuote(password)
+			ask = " -p" + shell.POSIXPart(password)
 		}
 		return fmt.Sprintf(`mycli --ssl-ca=%s --ssl-verify-server-cert -u %s -h %s -P %d -D %s%s`,
-			shellQuote(ca), shellQuote(user), host, port, shellQuote(database), ask), nil
+			shell.POSIXPart(ca), shell.POSIXPart(user), host, port, shell.POSIXPart(database), ask), nil
 	case JDBC:
 		store := "<path_to_trust_store>"
 		if p.TrustStorePath != "" {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -104,7 +105,7 @@ func TestIsHostName(t *testing.T) {
 
 // Every quoted text reads back as the original.
 func FuzzQuoting(f *testing.F) {
-	shell, err := exec.LookPath("sh")
+	sh, err := exec.LookPath("sh")
 	if err != nil {
 		f.Skip("no shell to compare with")
 	}
@@ -122,9 +123,9 @@ func FuzzQuoting(f *testing.F) {
 		if read, err := url.QueryUnescape(queryEscape(s)); err != nil || read != s {
 			t.Errorf("query %s reads back as %q, %v", queryEscape(s), read, err)
 		}
-		out, err := exec.Command(shell, "-c", "printf %s x"+shellQuote(s)).Output()
+		out, err := exec.Command(sh, "-c", "printf %s x"+shell.POSIXPart(s)).Output()
 		if err != nil || string(out) != "x"+s {
-			t.Errorf("word %s reads back as %q, %v", shellQuote(s), out, err)
+			t.Errorf("word %s reads back as %q, %v", shell.POSIXPart(s), out, err)
 		}
 		for _, format := range []Format{Prisma, SQLAlchemy} {
 			text, _ := Render(format, host, 4000, Options{User: "u" + s, Password: tidbcloud.Password("p" + s), CAPath: s})

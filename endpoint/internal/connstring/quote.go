@@ -16,25 +16,8 @@ func isText(s string) bool {
 
 // IsHostName reports whether s looks like a host name, which no format has to quote.
 func IsHostName(s string) bool {
-	for _, r := range s {
-		if !isPlain(r) || strings.ContainsRune("/:=@%+,", r) {
-			return false
-		}
-	}
-	return s != "" && s[0] != '-'
-}
-
-// isPlain reports whether r has no special meaning in a shell.
-func isPlain(r rune) bool {
-	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("-._/:=@%+,", r)
-}
-
-// shellQuote quotes s for a POSIX shell, as a word or a part of one; "" stays "".
-func shellQuote(s string) string {
-	if strings.IndexFunc(s, func(r rune) bool { return !isPlain(r) }) < 0 {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
+	return s != "" && s[0] != '-' && strings.Trim(s, allowed) == ""
 }
 
 // queryEscape escapes a value of a URL's query. It writes a space as %20, which every

@@ -3,10 +3,10 @@ package statuscmd
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
 // connectionNotes returns setup advice for a connection string: where to put the CA certificate,
@@ -45,7 +45,7 @@ To scan DATE and DATETIME columns into time.Time, as GORM does, append &parseTim
   keytool -importcert -noprompt -alias tidb -file %s -keystore TRUST_STORE
 Azure drops idle connections. With HikariCP, set keepaliveTime=120000.
 This URL is for MySQL Connector/J. MariaDB Connector/J 2.7 and earlier also accept the URL, but those versions do not use TLS unless you add &useSsl=true.
-`, shellWord(ca))
+`, problem.Quoted(ca))
 	case endpoint.FormatPython:
 		return "This code requires mysqlclient 2.2 or later. The python3-mysqldb package in Debian 12 is too old, so on Debian 12 use --format " + base.FormatName(endpoint.FormatPyMySQL) + ".\n" + notePython
 	case endpoint.FormatPrisma:
@@ -65,6 +65,3 @@ Azure drops idle connections. Append &keepAliveDelay=60000 for that adapter, or 
 const noteInClear = "If TLS is not enforced, a server that impersonates the cluster can turn off encryption and read your password and queries.\n"
 
 const notePython = "Azure drops idle connections. With SQLAlchemy, set pool_pre_ping=True and pool_recycle=180.\n"
-
-// shellWord quotes a file name for a shell.
-func shellWord(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

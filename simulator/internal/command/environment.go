@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 )
 
 // environment is what a client needs, as lines for a shell.
@@ -52,7 +54,7 @@ func (s *server) environment() string {
 		// With plain HTTP there is no authority to trust, without a backend no database, and a
 		// world from a file may have lost its subnet.
 		if v[1] != "" {
-			fmt.Fprintf(&b, "export %s='%s'\n", v[0], strings.ReplaceAll(v[1], "'", `'\''`))
+			fmt.Fprintf(&b, "export %s=%s\n", v[0], shell.POSIXString(v[1]))
 		}
 	}
 	return b.String()

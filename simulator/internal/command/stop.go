@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/control"
@@ -145,21 +146,13 @@ func stopCommand(name string, c config, serverURL string) string {
 	if _, err := exec.LookPath(name); err != nil {
 		name = os.Args[0]
 	}
-	command := shellWord(name) + " -stop"
+	args := []string{"-stop"}
 	if c.token != "" && c.env != "" {
-		command += " -env " + shellWord(c.env) // the token is required unless the URL is loopback
+		args = append(args, "-env", c.env) // the token is required unless the URL is loopback
 	}
 	host, _, _ := net.SplitHostPort(c.listen)
 	if loopback, _ := isLoopback(c.listen); loopback || host == "" || net.ParseIP(host).IsUnspecified() {
 		serverURL = c.localURL(serverURL[strings.LastIndex(serverURL, ":")+1:]) // -name may not resolve here
 	}
-	return command + " " + shellWord(serverURL)
-}
-
-// shellWord quotes text if a shell would split or expand it.
-func shellWord(text string) string {
-	if !strings.ContainsAny(text, " \t\n'\"`$&;|<>()[]{}*?#!") {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	return shell.Current().Command(name, append(args, serverURL)...)
 }
