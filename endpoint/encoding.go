@@ -1,11 +1,14 @@
 package endpoint
 
 import (
+	"bytes"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // encodedEndpoint is the JSON form of an Endpoint.
@@ -15,8 +18,7 @@ type encodedEndpoint struct {
 }
 
 // MarshalJSON implements [json.Marshaler], which slog's JSON handler also uses. It encodes the fields of
-// [Endpoint.Snapshot] and the [State] at the last read. A struct that embeds an Endpoint inherits this method, so
-// use a named field to encode the struct's other fields too.
+// [Endpoint.Snapshot] and the [State] at the last read.
 func (e *Endpoint) MarshalJSON() ([]byte, error) {
 	if e == nil {
 		return json.Marshal(nil)
@@ -25,12 +27,10 @@ func (e *Endpoint) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON implements [json.Unmarshaler]. Like the result of [FromSnapshot], the endpoint cannot send requests.
+// JSON that is not an encoded endpoint gives an error that matches [ErrInvalidArgument].
 func (e *Endpoint) UnmarshalJSON(data []byte) error {
-	if e == nil {
-		return &json.InvalidUnmarshalError{Type: reflect.TypeFor[*Endpoint]()}
-	}
 	var decoded encodedEndpoint
-	if err := json.Unmarshal(data, &decoded); err != nil {
+	if err := decodeFor(e, data, &decoded, "ID", "ProvisioningState", "Connection"); err != nil {
 		return err
 	}
 	*e = *FromSnapshot(decoded.EndpointSnapshot)
@@ -55,12 +55,10 @@ func (s *EndpointService) MarshalJSON() ([]byte, error) {
 }
 
 // UnmarshalJSON implements [json.Unmarshaler]. The service has a snapshot, but cannot send requests.
+// JSON that is not an encoded service gives an error that matches [ErrInvalidArgument].
 func (s *EndpointService) UnmarshalJSON(data []byte) error {
-	if s == nil {
-		return &json.InvalidUnmarshalError{Type: reflect.TypeFor[*EndpointService]()}
-	}
 	var decoded ServiceSnapshot
-	if err := json.Unmarshal(data, &decoded); err != nil {
+	if err := decodeFor(s, data, &decoded, "NodeGroup", "ResourceID", "RegionID"); err != nil {
 		return err
 	}
 	*s = EndpointService{remote: remote.RestoreService(nil, decoded.in(), time.Time{})}
@@ -76,4 +74,31 @@ func (s *EndpointService) Equal(other *EndpointService) bool {
 	a.CreatingSince = a.CreatingSince.UTC()
 	b.CreatingSince = b.CreatingSince.UTC()
 	return a == b
+}
+
+// decodeFor decodes the JSON form of receiver. A struct that embeds the receiver passes its own JSON here, whose
+// fields must not be dropped silently. Unknown fields are therefore allowed only beside all the identifying
+// fields, as in the JSON of a later release.
+func decodeFor[T any](receiver *T, data []byte, form any, identifying ...string) error {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	if !hasFields(data, identifying) {
+		decoder.DisallowUnknownFields()
+	}
+	var err error = &json.InvalidUnmarshalError{Type: reflect.TypeFor[*T]()}
+	if receiver != nil {
+		err = decoder.Decode(form)
+	}
+	if err == nil {
+		return nil
+	}
+	name := reflect.TypeFor[T]().Name()
+	return &Error{
+		Op: "decode " + name, Found: failure.Clip(err.Error(), 200), Err: failure.Mark(ErrInvalidArgument, err),
+		Remedy: "if a struct embeds the " + name + ", use a named field instead, so that the struct's other fields are decoded too",
+	}
+}
+
+func hasFields(data []byte, names []string) bool {
+	var fields map[string]json.RawMessage
+	return json.Unmarshal(data, &fields) == nil && !slices.ContainsFunc(names, func(name string) bool { return fields[name] == nil })
 }

@@ -114,7 +114,9 @@ func remedyWithoutReply(err error) failure.Advice {
 		return remedyNotAzure
 	case pipeline.IsCertificateError(err):
 		return pipeline.RemedyCertificate
-	case !errors.Is(err, ErrTemporary) && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)):
+	case !errors.Is(err, ErrTemporary) && errors.Is(err, context.Canceled):
+		return "[{call again}]"
+	case !errors.Is(err, ErrTemporary) && errors.Is(err, context.DeadlineExceeded):
 		return "[{call again} with a longer timeout]"
 	}
 	return "check your Azure credential, network connection and proxy settings, then try again"

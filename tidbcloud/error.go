@@ -191,7 +191,9 @@ func newError(op call, err error) *Error {
 		e.Remedy = "check the client options, especially any custom policies"
 	case op.creates && !neverSent(err):
 		e.Remedy = remedyMayExist
-	case !errors.Is(err, ErrTemporary) && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)):
+	case errors.Is(err, context.Canceled) && !errors.Is(err, ErrTemporary):
+		failure.Advise(e, "[{call again}]")
+	case errors.Is(err, context.DeadlineExceeded) && (!errors.Is(err, ErrTemporary) || errors.Is(err, ErrRateLimited)):
 		failure.Advise(e, "[{call again} with a longer timeout]")
 	default:
 		e.Remedy = "check your network connection to the TiDB Cloud API, then try again"

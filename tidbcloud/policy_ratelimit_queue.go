@@ -2,10 +2,12 @@ package tidbcloud
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
@@ -27,7 +29,7 @@ func (p *rateLimitPolicy) wait(ctx context.Context, tally *pipeline.Tally, refus
 		default:
 		}
 		if refusals == 0 {
-			tally.Held = fmt.Errorf("%w: the API key is %w for another %v", errNotSent, ErrRateLimited, pause.Round(time.Second))
+			tally.Held = fmt.Errorf("%w: the API key is %w for another %v", errNotSent, failure.Mark(ErrTemporary, ErrRateLimited), pause.Round(time.Second))
 		}
 		window := time.NewTimer(pause)
 		select {
@@ -36,6 +38,9 @@ func (p *rateLimitPolicy) wait(ctx context.Context, tally *pipeline.Tally, refus
 			pause = p.admit(time.Now())
 		case <-ctx.Done():
 			p.leave(w)
+			if errors.Is(ctx.Err(), context.Canceled) {
+				tally.Held = nil // the limit explains a timeout, but not a cancellation
+			}
 			return ctx.Err()
 		}
 		window.Stop()

@@ -35,6 +35,7 @@ type call struct {
 func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) {
 	ctx, endSpan := runtime.StartSpan(ctx, "Client."+op.name, c.azure.Tracer(), nil)
 	defer func() {
+		err = failure.Ended(err, ctx.Err())
 		if pipeline.ExpectsMissing(ctx) && (errors.Is(err, ErrNotFound) || op.answeredBy(rawResponse(err))) {
 			endSpan(nil)
 		} else {

@@ -7,6 +7,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // ApplyOptions are the optional settings of [Plan.Apply].
@@ -55,5 +56,5 @@ func (p *Plan) Apply(ctx context.Context, options *ApplyOptions) (Result, error)
 	if err == nil {
 		_, err = fleetrun.Failures(slices.Concat(entries, deletions))
 	}
-	return Result{itemsOf(entries, finished), itemsOf(deletions, finished), textsOf(run.Warnings())}, err
+	return Result{itemsOf(entries, finished), itemsOf(deletions, finished), textsOf(run.Warnings())}, pipeline.Interrupted(ctx, err)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // PlanOptions are the optional settings of [NewPlan]. By default, nothing is pruned.
@@ -41,6 +42,10 @@ type PlanOptions struct {
 }
 
 // Plan is what applying a file would do. Changing its fields does not affect [Plan.Apply].
+//
+// Store a Plan in a named field. A struct that embeds it inherits its String and Equal methods, which ignore the
+// struct's other fields. go-cmp ignores its options for a *Plan, so to compare parts of two plans, compare
+// their fields, such as Entries and Summary.
 type Plan struct {
 	// Summary counts the entries and deletions.
 	Summary Summary
@@ -59,6 +64,9 @@ type Plan struct {
 // String returns the summary, followed by each change, with deletions first. It gives the reason for each error
 // and warning, so you can post it on a pull request in a code block. Do not depend on its wording.
 func (p *Plan) String() string {
+	if p == nil {
+		return "<nil>"
+	}
 	var text strings.Builder
 	text.WriteString(p.Summary.String() + "\n" + p.overview)
 	for _, warning := range p.Warnings {
@@ -114,17 +122,17 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 		Adopt: o.Adopt, AdoptFrom: failure.Pasted(o.AdoptFrom),
 	})
 	if err != nil {
-		return nil, err
+		return nil, pipeline.Interrupted(ctx, err)
 	}
 	run.FindObstacles(ctx)
 	entries, deletions := run.PlanEntries(ctx), run.PlanDeletions()
 	all := slices.Concat(entries, deletions)
-	if ctx.Err() != nil {
+	if ended := pipeline.Ended(ctx); ended != nil {
 		var causes []error
 		for _, item := range all {
 			causes = append(causes, item.Err)
 		}
-		return nil, failure.Interrupted("plan fleet file", "", ctx.Err(), causes...)
+		return nil, pipeline.Interrupted(ctx, failure.Interrupted("plan fleet file", "", ended, causes...))
 	}
 	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: textsOf(run.Warnings())}
 	plan.Warnings = append(plan.Warnings, textsOf(run.CheckTimeout(ctx))...)

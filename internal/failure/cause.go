@@ -1,6 +1,7 @@
 package failure
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 )
@@ -16,6 +17,30 @@ func AlsoMatching(err, other error) error {
 	extended.Err = Mark(marks, typed.Err)
 	return &extended
 }
+
+// Ended returns err for a call whose context has ended with the error ended. The result has the text and the
+// code of err, and also matches [ErrInterrupted] and ended. If either argument is nil, Ended returns err.
+func Ended(err, ended error) error {
+	if err == nil || ended == nil || errors.Is(err, ErrInterrupted) && errors.Is(err, ended) {
+		return err
+	}
+	typed, ok := err.(*Error)
+	if !ok {
+		return &interruption{err, ended}
+	}
+	extended := *typed
+	extended.Err = &interruption{cmp.Or(typed.Err, ended), ended}
+	return &extended
+}
+
+// interruption unwraps only to its cause, so that a list of problems is still reported as a list.
+type interruption struct{ cause, ended error }
+
+func (i *interruption) Error() string { return i.cause.Error() }
+
+func (i *interruption) Unwrap() error { return i.cause }
+
+func (i *interruption) Is(target error) bool { return target == ErrInterrupted || target == i.ended }
 
 // Interrupted returns the error of an operation whose context has ended with the error ended. It has the text
 // and the code of the first read that met an outage or throttling, or else of the first interrupted read.
@@ -34,7 +59,7 @@ func Interrupted(op, resource string, ended error, reads ...error) error {
 	if !errors.Is(cause, ended) {
 		result.Found = ended.Error() + " after this failure: " + cause.Found
 	}
-	return AlsoMatching(&result, Mark(ErrInterrupted, ended))
+	return Ended(&result, ended)
 }
 
 // SentinelOf returns the sentinel that a code matches, or nil if there is none.

@@ -48,8 +48,10 @@ const (
 // Error returns the code as a string.
 func (c Code) Error() string { return string(c) }
 
-// Is reports whether target is the code's sentinel.
-func (c Code) Is(target error) bool { return target != nil && target == c.sentinel() }
+// Is reports whether target is a sentinel that every error with this code matches.
+func (c Code) Is(target error) bool {
+	return target != nil && target == c.sentinel() || c == CodeRateLimited && target == ErrTemporary
+}
 
 // sentinel returns nil for a code that this release does not know.
 func (c Code) sentinel() error {

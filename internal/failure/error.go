@@ -43,8 +43,8 @@ type Error struct {
 	Advice Advice
 }
 
-// Error returns one line of printable characters with all fields except Err. Do not depend on
-// its wording.
+// Error returns one line of printable characters with all fields, and with Err only if Found
+// is empty. Do not depend on its wording.
 func (e *Error) Error() string {
 	if e.Remedy == "" {
 		return e.Problem()
@@ -66,7 +66,13 @@ func (e *Error) Problem() string {
 	if e.Resource != "" && e.Resource != `""` {
 		b.WriteString(" " + e.Resource)
 	}
-	b.WriteString(": " + e.Found)
+	if e.Op != "" || e.Resource != "" {
+		b.WriteString(": ")
+	}
+	if e.Found == "" && e.Err != nil { // as in a test's hand-made error
+		b.WriteString(e.Err.Error())
+	}
+	b.WriteString(e.Found)
 	return Plain(b.String())
 }
 

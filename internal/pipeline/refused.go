@@ -90,8 +90,8 @@ func (t *Tally) Refused(reply, ended error) *RefusedError {
 	return &RefusedError{Times: t.times, Reply: reply, Ended: ended}
 }
 
-// CausePolicy adds to the error of a context that ended what the call was waiting for, which
-// azcore's error does not say. It belongs before azcore's retry policy, and [ThrottlePolicy],
+// CausePolicy applies [failure.Ended] to the error of a context that ended, and adds what the call was
+// waiting for, which azcore's error does not say. It belongs before azcore's retry policy, and [ThrottlePolicy],
 // which keeps the tally, after it.
 type CausePolicy struct {
 	// NewError returns the error of a reply.
@@ -103,14 +103,12 @@ func (p CausePolicy) Do(req *policy.Request) (*http.Response, error) {
 	tally := TallyOf(req)
 	resp, err := req.Next()
 	var refused *RefusedError
-	if err == nil || errors.As(err, &refused) || !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded) {
-		return resp, err
-	}
 	switch {
+	case errors.As(err, &refused), !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded):
 	case tally.Held != nil:
-		return resp, fmt.Errorf("%w; stopped waiting: %w", tally.Held, failure.Mark(failure.ErrInterrupted, err))
+		err = fmt.Errorf("%w; stopped waiting: %w", tally.Held, err)
 	case tally.last != nil && tally.last.StatusCode >= 400:
-		return resp, tally.Refused(p.NewError(tally.last), err)
+		err = tally.Refused(p.NewError(tally.last), err)
 	}
-	return resp, err
+	return resp, failure.Ended(err, req.Raw().Context().Err())
 }

@@ -24,6 +24,7 @@ const MaxWait = 10 * time.Minute
 const routinePause = time.Second
 
 // ErrCannotWait means that a requested pause is too long or ends after the deadline, so the call must end.
+// If a later deadline would have covered the pause, the error is also a timeout. See [Ended].
 var ErrCannotWait = errors.New("cannot wait")
 
 // ThrottlePolicy sends a request again after 429, which means that it was not executed. It belongs after
@@ -48,6 +49,7 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 	for tries := 0; ; {
 		tally.Sending()
 		resp, err := req.Next()
+		callOf(ctx).delays.recordTry(req.Raw(), resp, err, p.NewError)
 		if IsCertificateError(err) {
 			tally.Held = err // the cause to report if the context ends before the next try
 		}
@@ -68,6 +70,9 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 			return resp, nil
 		}
 		if err := p.checkPause(ctx, resp); err != nil {
+			if p.allowsPause(resp) && (yields || tries < p.maxTries()) {
+				err = timeOut(ctx, err)
+			}
 			return resp, tally.Refused(p.NewError(resp), err)
 		}
 		report(req, resp)
@@ -132,8 +137,13 @@ func checkDeadline(ctx context.Context, requested, wait time.Duration) error {
 
 // retriesAfter reports whether the options allow a retry after the pause that a response asks for.
 func (p ThrottlePolicy) retriesAfter(resp *http.Response) bool {
+	return p.maxTries() > 1 && p.allowsPause(resp)
+}
+
+// allowsPause reports whether the pause that a response asks for is within the limits.
+func (p ThrottlePolicy) allowsPause(resp *http.Response) bool {
 	exceedsOption := p.Retry.MaxRetryDelay > 0 && RetryAfter(resp) > p.Retry.MaxRetryDelay
-	return p.maxTries() > 1 && !exceedsOption && RequestedPause(resp) <= p.maxWait()
+	return !exceedsOption && RequestedPause(resp) <= p.maxWait()
 }
 
 func (p ThrottlePolicy) maxTries() int {

@@ -31,6 +31,7 @@ type call struct {
 	report    func(Pause)
 	requested *pauses
 	reported  *pauses
+	delays    *delays
 }
 
 type (
@@ -45,7 +46,7 @@ type (
 func WatchPauses(ctx context.Context, report func(Pause)) context.Context {
 	c := callOf(ctx)
 	if c.report == nil {
-		c = call{requested: new(pauses), reported: new(pauses)}
+		c = call{requested: new(pauses), reported: new(pauses), delays: new(delays)}
 	}
 	c.report = report
 	return context.WithValue(ctx, callKey{}, c)
@@ -75,7 +76,12 @@ func CheckPause(ctx context.Context, subscription string) error {
 	if left <= 0 {
 		return nil
 	}
-	return checkDeadline(ctx, pause.inCloudTime(left), left)
+	requested := pause.inCloudTime(left)
+	err := checkDeadline(ctx, requested, left)
+	if err != nil && requested <= MaxWait {
+		return timeOut(ctx, err)
+	}
+	return err
 }
 
 // YieldPauses returns the context for a blocking call that does its own waiting for a throttled subscription.

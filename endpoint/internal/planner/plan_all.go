@@ -10,6 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/runner"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -72,7 +73,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 					room = run.capacityFor(working, plan)
 					return err
 				})
-				results <- planned{PlanAllResult{i, spec, plan, err}, room}
+				results <- planned{PlanAllResult{i, spec, plan, pipeline.Interrupted(ctx, err)}, room}
 			}()
 		}
 		demand := newSubnetDemand(specs)

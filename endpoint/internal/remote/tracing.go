@@ -26,7 +26,7 @@ func (c *Client) tracer() tracing.Tracer {
 }
 
 // StartSpan starts the span of a public operation, whose requests also share the pauses that Azure asks for.
-// Defer the returned function with the address of the operation's error:
+// Defer the returned function with the address of the operation's error, to which it applies [pipeline.Interrupted]:
 //
 //	ctx, end := c.StartSpan(ctx, "Client.Connect")
 //	defer end(&err)
@@ -36,6 +36,9 @@ func (c *Client) StartSpan(ctx context.Context, name string) (context.Context, f
 	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
 	ctx = c.WatchPauses(ctx)
 	return pipeline.ExpectMissing(ctx), func(err *error) {
+		if !errs.Malformed(*err) {
+			*err = pipeline.Interrupted(ctx, *err)
+		}
 		if *err != nil {
 			span.SetAttributes(tracing.Attribute{Key: "error.type", Value: string(failure.CodeOf(*err))})
 			span.SetStatus(tracing.SpanStatusError, failure.Plain(errs.Problem(*err)))

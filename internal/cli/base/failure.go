@@ -99,6 +99,9 @@ func (a *App) howToResume(code int) (why, remedy string) {
 	why = "Interrupted."
 	if code == exit.TimedOut {
 		why = fmt.Sprintf("Timed out after %s.", a.timeout)
+		if a.timeLeft {
+			why = fmt.Sprintf("Timed out early, because a cloud asks to wait until after the timeout of %s.", a.timeout)
+		}
 	}
 	switch {
 	case a.watching:

@@ -1,6 +1,7 @@
 package base
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,6 +63,7 @@ type App struct {
 	checkedProfile sync.Once // prints the warnings about the profile
 	TiDBRequests   atomic.Int64
 	watching       bool // the command runs until it is stopped
+	timeLeft       bool // the command ended before its timeout
 }
 
 // Execute runs one command line with the commands that root returns, and returns the exit code.
@@ -170,6 +172,7 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 	if a.timeout > 0 {
 		limited, cancel := context.WithTimeoutCause(ctx, s.Real(a.timeout), problem.ErrTimedOut)
 		defer cancel()
+		defer func() { a.timeLeft = limited.Err() == nil }()
 		ctx = limited
 	}
 	ctx = pipeline.WatchPauses(ctx, s.Progress.Paused)
@@ -205,12 +208,12 @@ func beside(err error) error {
 	return err
 }
 
-// stopped adds to an error why the context ended, if it has.
+// stopped adds to an error why the context ended, if it has or if a pause would outlast it.
 func stopped(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() == nil || errors.Is(err, exit.ErrPending) {
+	if err == nil || pipeline.Ended(ctx) == nil || errors.Is(err, exit.ErrPending) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", context.Cause(ctx), err)
+	return fmt.Errorf("%w: %w", cmp.Or(context.Cause(ctx), problem.ErrTimedOut), err)
 }
 
 // Print writes a document in the format that was asked for. A device that is full

@@ -20,6 +20,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // disconnectView is the end of an endpoint as programs get it.
@@ -130,7 +131,7 @@ func (o disconnectOptions) run(ctx context.Context, a *base.App, s *session.Sess
 	if err := s.Client.Disconnect(ctx, approved.spec, nil); err != nil {
 		if found.Searched { // the search may have relied on the part that is now deleted
 			a.ResumeFlags = []string{"--subscription", id.SubscriptionID, "--resource-group", id.ResourceGroupName}
-			if ctx.Err() == nil { // otherwise the resume command is printed
+			if pipeline.Ended(ctx) == nil { // otherwise the resume command is printed
 				s.Warn(fmt.Sprintf("another search by name may not find endpoint %s; when you run the command again, add %s", id.Name, problem.ShellWords(a.ResumeFlags)))
 			}
 		}

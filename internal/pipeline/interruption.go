@@ -1,0 +1,123 @@
+package pipeline
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// Interrupted returns err, the error of a call. If ctx has ended, the result also matches the context's error,
+// [failure.ErrInterrupted] and the transient failure that the call was still retrying. The code stays the same.
+func Interrupted(ctx context.Context, err error) error {
+	ended := ctx.Err()
+	if errors.Is(err, context.DeadlineExceeded) {
+		ended = Ended(ctx)
+	}
+	if err == nil || ended == nil {
+		return err
+	}
+	err = failure.Ended(err, ended)
+	code := failure.CodeOf(err)
+	showsCause := code != failure.CodeTimeout && code != failure.CodeCanceled || errors.Is(err, failure.ErrTemporary)
+	last := callOf(ctx).delays.lastFailure()
+	if showsCause || last.err == nil {
+		return err
+	}
+	err = failure.AlsoMatching(err, last.err)
+	if extended, ok := err.(*failure.Error); ok {
+		extended.Found += "; " + last.summary
+	}
+	return err
+}
+
+// Ended is like ctx.Err, but it also returns [context.DeadlineExceeded] as soon as a request of the call has
+// given up on a pause that ends after the deadline. Such a call has timed out, although it did not wait for the
+// deadline. Use Ended to report how a call has ended, and ctx.Err to decide whether requests can still be sent.
+func Ended(ctx context.Context) error {
+	if deadline, ok := ctx.Deadline(); ok && ctx.Err() == nil && callOf(ctx).delays.hasMissed(deadline) {
+		return context.DeadlineExceeded
+	}
+	return ctx.Err()
+}
+
+// timeOut records that the deadline of ctx has ended a request, and returns err as a timeout.
+func timeOut(ctx context.Context, err error) error {
+	deadline, _ := ctx.Deadline()
+	callOf(ctx).delays.miss(deadline)
+	return failure.Ended(err, context.DeadlineExceeded)
+}
+
+// delays records what has delayed the requests of a call. A nil value stores nothing.
+type delays struct {
+	mu sync.Mutex
+	// missed is the latest deadline that has ended a request. A part of a call can have an earlier deadline
+	// than the call, which does not time out with that part.
+	missed time.Time
+	// failed is the last transient failure, until its host responds normally again.
+	failed transientFailure
+}
+
+type transientFailure struct {
+	host, summary string
+	err           error
+}
+
+// recordTry records the outcome of one try of a request. newError returns the error of a response.
+func (d *delays) recordTry(req *http.Request, resp *http.Response, err error, newError func(*http.Response) error) {
+	if d == nil {
+		return
+	}
+	host := req.URL.Host
+	var failed transientFailure
+	switch {
+	case errors.Is(err, failure.ErrTemporary) && req.Context().Err() == nil:
+		failed = transientFailure{host, "the last request to " + host + " got no response", err}
+	case err != nil:
+		return
+	case failure.TemporaryStatus(resp.StatusCode) && !isExpected(req.Context(), resp):
+		sentinel := failure.ErrTemporary
+		if resp.StatusCode == http.StatusTooManyRequests {
+			sentinel = failure.CodeRateLimited
+		}
+		failed = transientFailure{host, fmt.Sprintf("the last response from %s was %d", host, resp.StatusCode), failure.Mark(sentinel, newError(resp))}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if failed.err != nil || d.failed.host == host {
+		d.failed = failed
+	}
+}
+
+func (d *delays) lastFailure() transientFailure {
+	if d == nil {
+		return transientFailure{}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.failed
+}
+
+func (d *delays) miss(deadline time.Time) {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if deadline.After(d.missed) {
+		d.missed = deadline
+	}
+}
+
+func (d *delays) hasMissed(deadline time.Time) bool {
+	if d == nil {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return !deadline.After(d.missed)
+}
