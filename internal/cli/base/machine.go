@@ -27,6 +27,8 @@ type Machine struct {
 	live bool
 	// Width is that of the terminal that out is, in characters; 0 if it is none.
 	Width int
+	// noEscapes reports that Out is a terminal that prints escape sequences as text.
+	noEscapes bool
 	// Hidden writes a question and reads an answer that is not shown; nil unless asks.
 	Hidden func(ctx context.Context, question string) (string, error)
 	// Version returns what a program prints with --version, "" if there is none; nil
@@ -53,9 +55,10 @@ func ThisMachine() Machine {
 	m := Machine{In: os.Stdin, Out: os.Stdout, Log: os.Stderr, Getenv: os.Getenv, Version: versionOf, Profiles: profiles.Path(), clock: simulator.Speed(simulatedSpeed)}
 	m.Interruptible = interruptible
 	m.Hangup = surviveTerminal()
-	m.live = term.IsTerminal(int(os.Stderr.Fd())) && os.Getenv("TERM") != "dumb"
-	if out := int(os.Stdout.Fd()); term.IsTerminal(out) && os.Getenv("TERM") != "dumb" {
-		m.Width, _, _ = term.GetSize(out)
+	m.live = isScreen(os.Stderr) && enableEscapes(os.Stderr)
+	if isScreen(os.Stdout) {
+		m.Width, _, _ = term.GetSize(int(os.Stdout.Fd()))
+		m.noEscapes = !enableEscapes(os.Stdout)
 	}
 	if in := int(os.Stdin.Fd()); term.IsTerminal(in) && term.IsTerminal(int(os.Stderr.Fd())) {
 		m.Interactive = true
@@ -63,6 +66,13 @@ func ThisMachine() Machine {
 	}
 	return m
 }
+
+func isScreen(file *os.File) bool {
+	return term.IsTerminal(int(file.Fd())) && os.Getenv("TERM") != "dumb"
+}
+
+// OutColors reports whether the text on Out may have colors.
+func (m Machine) OutColors() bool { return m.Width > 0 && !m.noEscapes && m.Getenv(EnvNoColor) == "" }
 
 // readHidden asks at a terminal and reads a line without showing it. The question
 // comes only after nothing is shown any more. When ctx ends, the terminal is as it was.

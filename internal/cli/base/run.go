@@ -230,7 +230,7 @@ func (a *App) Print(d *output.Document) error {
 		case d.Rows == nil:
 			text = output.Brief(text, a.Width)
 		default:
-			text = output.Fitted(d.Rows, a.Width, a.Getenv(EnvNoColor) == "")
+			text = output.Fitted(d.Rows, a.Width, a.OutColors())
 			if d.Title != "" {
 				text = output.Brief(failure.Plain(d.Title), a.Width) + text
 			}

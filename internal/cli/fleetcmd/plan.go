@@ -86,7 +86,7 @@ func (c *command) log(ctx context.Context, summary fleetrun.Summary, items []fle
 
 // screen returns the plan for a terminal, on which only the end stays visible.
 func (c *command) screen(ctx context.Context, cluster string, summary fleetrun.Summary, items []fleetrun.Item) string {
-	width, colors := c.app.Width, c.app.Getenv("NO_COLOR") == ""
+	width, colors := c.app.Width, c.app.OutColors()
 	var table string
 	if cluster != "" {
 		table = output.Brief(failure.Plain("Cluster "+c.session.ClusterLabel(ctx, cluster)), width)
