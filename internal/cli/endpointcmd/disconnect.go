@@ -20,7 +20,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // disconnectView is the end of an endpoint as programs get it.
