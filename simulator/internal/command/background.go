@@ -36,7 +36,10 @@ func startInBackground(ctx context.Context, name string, c config, args []string
 		}
 		return fmt.Errorf("the server did not start: %w", err)
 	}
-	if c.env == "" {
+	switch {
+	case c.powerShell:
+		_, err = io.WriteString(out, forPowerShell(variables))
+	case c.env == "":
 		_, err = io.WriteString(out, variables+readyLine)
 	}
 	if !c.quiet {

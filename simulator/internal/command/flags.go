@@ -42,6 +42,7 @@ type config struct {
 	token simulator.Secret // for the control API from elsewhere, or ""
 
 	background bool
+	powerShell bool   // print the variables for PowerShell
 	logFile    string // of a server that -background has started
 
 	stop    bool   // another process
@@ -71,7 +72,12 @@ Start the server, load its environment variables and send a request:
   curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" \
       "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
 
-To stop it, run: %[1]s -stop. Without -background, the server prints
+In PowerShell, replace the first two lines with this line. If the server does not start,
+its first part keeps clients away from the real clouds.
+
+  $env:ARM_ENDPOINT = $env:TIDBCLOUD_DEDICATED_ENDPOINT = 'none'; %[1]s -background -strict -powershell | Invoke-Expression
+
+To stop the server, run: %[1]s -stop. Without -background, it prints
 its variables and the line "# ready", and runs until you interrupt it.
 
 The simulator starts with one cluster and one subnet. To start with other
@@ -187,6 +193,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags.StringVar(&names, "name", "", "comma-separated host `names` or IP addresses for the server certificate; the first is used in the exported URLs")
 	flags.StringVar(&c.ca, "ca", "", "write the server's CA certificate to this `file` and keep it after exit; SSL_CERT_FILE points to it")
 	flags.BoolVar(&c.background, "background", false, "start the server in the background and return when it is ready, or fail with its error; PRIVATELINKSIM_PID is its process ID")
+	flags.BoolVar(&c.powerShell, "powershell", false, "with -background, print the environment variables for PowerShell's Invoke-Expression; the format of the -env file does not change")
 	flags.BoolVar(&c.stop, "stop", false, "stop a running server, and return after its state is saved and its port is free; the server is taken from the URL argument, -env, -listen or PRIVATELINKSIM_URL")
 	flags.BoolVar(&c.strict, "strict", false, "reject control API requests that contain a mistake, such as an unknown parameter or a pattern that can never match, instead of warning")
 	flags.BoolVar(&c.plain, "http", false, "serve plain HTTP instead of HTTPS (loopback addresses only)")
@@ -235,6 +242,9 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	if c.seeded = isSet(flags, "seed"); !c.seeded {
 		// Secrets that anybody could compute would be none.
 		c.seed = rand.Uint64()
+	}
+	if serves := !c.stop && !c.health; serves && c.powerShell && !c.background {
+		return c, errors.New("-powershell requires -background, because PowerShell waits for the command to end")
 	}
 	if c.log && c.quiet {
 		return c, errors.New("-log and -quiet cannot be used together")
