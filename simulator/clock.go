@@ -57,7 +57,8 @@ type clock struct {
 	paused   bool
 }
 
-// newClock returns a clock that starts at first, or at the real time if first is zero.
+// newClock returns a clock that starts at first, or at the real time if first is zero. It reports
+// UTC, as both clouds do.
 func newClock(c Clock, first time.Time) *clock {
 	if c.speed <= 0 {
 		c.speed = 1
@@ -66,7 +67,7 @@ func newClock(c Clock, first time.Time) *clock {
 	if first.IsZero() {
 		first = now
 	}
-	return &clock{Clock: c, start: now, advanced: first}
+	return &clock{Clock: c, start: now, advanced: first.UTC()}
 }
 
 func (c *clock) now() time.Time {
@@ -220,7 +221,7 @@ type ClockStatus struct {
 	Next time.Time `json:"next,omitzero"`
 }
 
-// Now returns the simulated time.
+// Now returns the simulated time, in UTC.
 func (s *Simulator) Now() time.Time { return s.clock.now() }
 
 // Real returns what [Clock.Real] does for the simulator's clock, also while it is paused.

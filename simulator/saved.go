@@ -203,6 +203,7 @@ func rebuild(in saved, options *Options) (*Simulator, error) {
 	s := newAt(o, in.Started)
 	last := in.Started
 	for i, step := range in.Steps {
+		step.At = step.At.UTC() // files of earlier releases contain local times
 		if step.At.Before(last) || step.At.After(in.Now) {
 			return nil, fmt.Errorf("simulator: load: step %d is not in chronological order", i)
 		}
@@ -214,7 +215,7 @@ func rebuild(in saved, options *Options) (*Simulator, error) {
 			return nil, fmt.Errorf("simulator: load: step %d: %w", i, err)
 		}
 	}
-	if err := s.verify(in.Now, in.Checksums); err != nil {
+	if err := s.verify(in.Now.UTC(), in.Checksums); err != nil {
 		return nil, fmt.Errorf("simulator: load: %w", err)
 	}
 	s.clock = newClock(o.Clock, in.Now)
