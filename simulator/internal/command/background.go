@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 )
 
@@ -24,7 +25,7 @@ const childVariable = "PRIVATELINKSIM_BACKGROUND_CHILD"
 func startInBackground(ctx context.Context, name string, c config, args []string, out, log io.Writer) error {
 	logFile, err := os.CreateTemp("", name+"-*.log")
 	if err != nil {
-		return fmt.Errorf("cannot create the log file for -background: %w; set TMPDIR to a writable directory", err)
+		return fmt.Errorf("cannot create the log file for -background: %w; set %s to a writable directory", err, temporaryDirectoryVariable())
 	}
 	variables, err := startChild(ctx, args, c.scenario, logFile)
 	_ = logFile.Close() // only the server writes to it
@@ -95,9 +96,13 @@ func exported(variables, name string) string {
 	return strings.ReplaceAll(value, `'\''`, "'")
 }
 
-// removeIfEmpty removes a log file that has nothing to report.
-func removeIfEmpty(path string) {
-	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
-		_ = os.Remove(path)
+// removeEmptyLog removes the log file of a background server if it has nothing to report.
+func removeEmptyLog(path string) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > 0 {
+		return
 	}
+	if runtime.GOOS == "windows" {
+		_ = os.Stderr.Close() // this is the log, and Windows does not remove an open file
+	}
+	_ = os.Remove(path)
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -23,13 +24,20 @@ func TestUnproxied(t *testing.T) {
 			t.Errorf("NO_PROXY=%q becomes %q, want %q", had, got, want)
 		}
 	}
+}
+
+// TestUnproxiedInBothCases checks that NO_PROXY and no_proxy keep their separate entries.
+func TestUnproxiedInBothCases(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows has no variables whose names differ only in case")
+	}
 	t.Setenv("no_proxy", "example.com")
 	t.Setenv("NO_PROXY", "")
 	w, err := newWorld(t.Context(), config{}, io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.world = w
+	s := &server{url: "https://127.0.0.1:8443", world: w}
 	if env := s.environment(); !strings.Contains(env, "\nexport NO_PROXY='127.0.0.1'\n") || !strings.Contains(env, "\nexport no_proxy='example.com,127.0.0.1'\n") {
 		t.Errorf("the environment is\n%s", env)
 	}
@@ -38,19 +46,19 @@ func TestUnproxied(t *testing.T) {
 // TestNoTemporaryFolder covers a minimal container, which has no /tmp.
 func TestNoTemporaryFolder(t *testing.T) {
 	folder := t.TempDir()
-	t.Setenv("TMPDIR", filepath.Join(folder, "tmp"))
+	t.Setenv(temporaryDirectoryVariable(), filepath.Join(folder, "tmp"))
 	t.Run("made", func(t *testing.T) {
 		env := serving(t, "-quiet")
 		if !strings.HasPrefix(env["SSL_CERT_FILE"], folder) {
 			t.Errorf("the certificate is %s, want it below %s", env["SSL_CERT_FILE"], folder)
 		}
 	})
-	t.Setenv("TMPDIR", filepath.Join(folder, "file"))
+	t.Setenv(temporaryDirectoryVariable(), filepath.Join(folder, "file"))
 	if err := os.WriteFile(os.TempDir(), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	t.Run("not needed", func(t *testing.T) { serving(t, "-quiet", "-ca", filepath.Join(folder, "ca.pem")) })
-	if err := run(t.Context(), "privatelinksim", Options{}, []string{"-quiet"}, os.Stdout, os.Stderr); err == nil || !strings.Contains(err.Error(), "TMPDIR") {
+	if err := run(t.Context(), "privatelinksim", Options{}, []string{"-quiet"}, os.Stdout, os.Stderr); err == nil || !strings.Contains(err.Error(), "set "+temporaryDirectoryVariable()+" ") {
 		t.Errorf("without a place for files: %v, want what to do", err)
 	}
 }

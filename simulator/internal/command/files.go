@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -18,6 +19,14 @@ type files struct {
 	databaseCA, databaseCertificate, databaseKey string
 }
 
+// temporaryDirectoryVariable returns the environment variable that os.TempDir reads first.
+func temporaryDirectoryVariable() string {
+	if runtime.GOOS == "windows" {
+		return "TMP"
+	}
+	return "TMPDIR"
+}
+
 // write puts a file into the folder and its name where it belongs.
 func (f *files) write(name *string, file string, content []byte, mode os.FileMode) error {
 	if f.folder == "" {
@@ -27,7 +36,7 @@ func (f *files) write(name *string, file string, content []byte, mode os.FileMod
 			f.folder, err = os.MkdirTemp("", "privatelinksim-")
 		}
 		if err != nil {
-			return fmt.Errorf("cannot create %s: %w; set TMPDIR to a writable directory", file, err)
+			return fmt.Errorf("cannot create %s: %w; set %s to a writable directory", file, err, temporaryDirectoryVariable())
 		}
 	}
 	*name = filepath.Join(f.folder, file)

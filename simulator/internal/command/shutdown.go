@@ -34,7 +34,7 @@ func (s *server) shutDown(hurry context.Context, cause error) error {
 	}
 	s.cleanup()
 	if err == nil {
-		removeIfEmpty(s.config.logFile)
+		removeEmptyLog(s.config.logFile)
 	}
 
 	s.stopper.finish(err)
