@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +19,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -123,7 +122,7 @@ func checkInChains(t *testing.T, source azcore.TokenCredential, texts ...string)
 
 func TestNobodyIsSignedIn(t *testing.T) {
 	tools := t.TempDir()
-	t.Setenv("PATH", tools)
+	t.Setenv("PATH", testhome.ToolPath(tools))
 	az, azErr := azidentity.NewAzureCLICredential(nil)
 	azd, azdErr := azidentity.NewAzureDeveloperCLICredential(nil)
 	if err := errors.Join(azErr, azdErr); err != nil {
@@ -133,14 +132,8 @@ func TestNobodyIsSignedIn(t *testing.T) {
 	checkInChains(t, failing{azidentity.NewCredentialUnavailableError("not configured")}, "run az login")
 	checkInChains(t, failing{errors.New("the vault is sealed")}, ": the vault is sealed")
 
-	if runtime.GOOS == "windows" {
-		t.Skip("the signed-out tools are shell scripts")
-	}
-	for _, name := range []string{"az", "azd"} {
-		if err := os.WriteFile(filepath.Join(tools, name), []byte("#!/bin/sh\nprintf 'signed out\\n\\tdetails' >&2\nexit 1\n"), 0o700); err != nil {
-			t.Fatal(err)
-		}
-	}
+	testhome.SignedOutTool(t, tools, "az")
+	testhome.SignedOutTool(t, tools, "azd")
 	checkInChains(t, az, "with AzureCLICredential: signed out", "run az login")
 	checkInChains(t, azd, "with AzureDeveloperCLICredential: signed out", "run azd auth login")
 }

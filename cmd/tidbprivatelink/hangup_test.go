@@ -3,7 +3,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,9 +14,6 @@ import (
 // that the deletion is completed and saved.
 func TestProcessOutlivesItsReaders(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "windows" {
-		t.Skip("Windows has neither SIGHUP nor SIGPIPE")
-	}
 	closed := func(t *testing.T) *os.File {
 		r, w, err := os.Pipe()
 		if err != nil {
@@ -30,6 +26,9 @@ func TestProcessOutlivesItsReaders(t *testing.T) {
 	for _, how := range []string{"closed pipe", "SIGHUP"} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
+			if how == "SIGHUP" && !canSignal {
+				t.Skip("Windows has no SIGHUP")
+			}
 			state := "--simulator=" + filepath.Join(t.TempDir(), "state.json")
 			c, code := process(t, nil, "disconnect", "connected", "--yes", state), 0
 			if how == "SIGHUP" {

@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 )
 
 // process returns the command as a process with an environment of its own.
@@ -24,7 +27,7 @@ func process(t *testing.T, env []string, args ...string) *exec.Cmd {
 		t.Fatal(err)
 	}
 	c := exec.CommandContext(t.Context(), program, args...)
-	c.Env = append([]string{beCommand + "=1", "HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH")}, env...)
+	c.Env = slices.Concat([]string{beCommand + "=1", "PATH=" + os.Getenv("PATH")}, testhome.Variables(t.TempDir()), env)
 	c.WaitDelay = 10 * time.Second
 	return c
 }
@@ -37,6 +40,9 @@ func codeOf(t *testing.T, err error, c *exec.Cmd) int {
 	}
 	return c.ProcessState.ExitCode()
 }
+
+// canSignal reports whether a process can send a signal to another. Windows can only kill it.
+const canSignal = runtime.GOOS != "windows"
 
 // signalAt starts a process, sends it a signal once its progress shows a line, and
 // returns its exit code and all that it wrote to stderr. It passes each line to read.
@@ -72,6 +78,9 @@ func signalAt(t *testing.T, c *exec.Cmd, line string, signal os.Signal, read fun
 // with exit code 130 and the command that goes on, and that goes on.
 func TestSignals(t *testing.T) {
 	t.Parallel()
+	if !canSignal {
+		t.Skip("Windows cannot send SIGINT or SIGTERM to another process")
+	}
 	for name, signal := range map[string]os.Signal{"SIGINT": os.Interrupt, "SIGTERM": syscall.SIGTERM} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -96,12 +105,12 @@ func TestSignals(t *testing.T) {
 // process, and returns what it exports.
 func simulatorServer(t *testing.T) []string {
 	t.Helper()
-	program := filepath.Join(t.TempDir(), "privatelinksim")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", program, "github.com/tidb-azure/tidbprivatelink/simulator/cmd/privatelinksim")
+	directory := t.TempDir()
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", directory, "github.com/tidb-azure/tidbprivatelink/simulator/cmd/privatelinksim")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	server := exec.Command(program, "-quiet", "-latency", "100")
+	server := exec.Command(filepath.Join(directory, "privatelinksim"), "-quiet", "-latency", "100", "-ca", filepath.Join(directory, "ca.pem"))
 	out, err := server.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +119,7 @@ func simulatorServer(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = server.Process.Signal(os.Interrupt)
+		_ = server.Process.Kill()
 		_ = server.Wait()
 	})
 	var env []string
@@ -145,12 +154,16 @@ func TestCredentials(t *testing.T) {
 	subnet := "/subscriptions/" + valueOf(env, base.EnvSubscription) + "/resourceGroups/network/providers/Microsoft.Network/virtualNetworks/vnet/subnets/default"
 	connect := []string{"connect", "orders", "--subnet", subnet}
 	command(t, env, "Pause", "") // so the endpoint is still Pending for the plan, however late that runs
-	code, log := signalAt(t, process(t, env, connect...), "accept", os.Interrupt, func(line string) {
+	signal, wantCode, wantLog := os.Interrupt, exit.Interrupted, "tidbprivatelink connect orders --subnet /subscriptions/"
+	if !canSignal {
+		signal, wantCode, wantLog = os.Kill, 1, "accept"
+	}
+	code, log := signalAt(t, process(t, env, connect...), "accept", signal, func(line string) {
 		if strings.Contains(line, "Updating") {
 			command(t, env, "Advance", `{"duration":"1m"}`)
 		}
 	})
-	if code != exit.Interrupted || !strings.Contains(log, "tidbprivatelink connect orders --subnet /subscriptions/") {
+	if code != wantCode || !strings.Contains(log, wantLog) {
 		t.Fatalf("exit code %d after\n%s", code, log)
 	}
 	command(t, env, "Advance", `{"duration":"1m"}`) // its looks may have used up the API key's minute

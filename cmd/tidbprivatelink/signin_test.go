@@ -5,12 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 )
 
 // TestSignInWithoutSecret checks that the CLI signs in to a simulator server with a workload
@@ -65,19 +65,14 @@ func TestDebugLogsRequestsWithoutSecrets(t *testing.T) {
 // TestTenantAppliesToTheAzureTools replaces az and azd with scripts that record their arguments.
 func TestTenantAppliesToTheAzureTools(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "windows" {
-		t.Skip("the replacements are shell scripts")
-	}
 	sim := newPopulated(t)
 	server := httptest.NewServer(sim)
 	t.Cleanup(server.Close)
 	for tool, credential := range map[string]string{"az": "AzureCLICredential", "azd": "AzureDeveloperCLICredential"} {
 		directory := t.TempDir()
-		if err := os.WriteFile(filepath.Join(directory, tool), []byte("#!/bin/sh\necho \"$*\" >\"$0.arguments\"\nexit 1\n"), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		out, _ := process(t, append(environmentOf(sim, server.URL), "AZURE_TOKEN_CREDENTIALS="+credential, "PATH="+directory), "status").CombinedOutput()
-		arguments, err := os.ReadFile(filepath.Join(directory, tool+".arguments"))
+		record := testhome.SignedOutTool(t, directory, tool)
+		out, _ := process(t, append(environmentOf(sim, server.URL), "AZURE_TOKEN_CREDENTIALS="+credential, "PATH="+testhome.ToolPath(directory)), "status").CombinedOutput()
+		arguments, err := os.ReadFile(record)
 		if err != nil || !strings.Contains(string(arguments), " "+sim.Account().TenantID) {
 			t.Errorf("%s was called with %q: %v\n%s", tool, arguments, err, out)
 		}

@@ -18,14 +18,14 @@ func listenOnce(t *testing.T, address string) string {
 	return listener.Addr().String()
 }
 
-// Linux assigns ports at random, so several of the 500 listeners would get one of the 100 ports
+// Linux assigns ports at random, so several of the 1,000 listeners would get one of the 50 ports
 // if those ports were not reserved.
 func TestReservedPortsAreNotAssignedBetweenRestarts(t *testing.T) {
 	reserved := map[string]bool{}
-	for range 100 {
+	for range 50 {
 		reserved[listenOnce(t, Reserve(t))] = true
 	}
-	for range 500 {
+	for range 1000 {
 		if address := listenOnce(t, "127.0.0.1:0"); reserved[address] {
 			t.Errorf("another listener got the reserved address %s", address)
 		}

@@ -39,7 +39,7 @@ func TestContainer(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(root, "shared"), 0o755); err != nil { // which is a volume
 		t.Fatal(err)
 	}
-	compile := exec.CommandContext(t.Context(), "sh", "-c", "go build "+build[1]+" -o "+root+"/privatelinksim "+build[2])
+	compile := exec.CommandContext(t.Context(), "sh", "-c", "go build "+build[1]+` -o "$0" `+build[2], filepath.Join(root, "privatelinksim"))
 	compile.Dir, compile.Env = "../../..", append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=") // which may have -race
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

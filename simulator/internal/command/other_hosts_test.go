@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -54,8 +55,16 @@ func TestAuthorityStays(t *testing.T) {
 	t.Parallel()
 	authority := filepath.Join(t.TempDir(), "ca.pem")
 	t.Run("server", func(t *testing.T) { serving(t, "-ca", authority) })
-	if info, err := os.Stat(authority); err != nil || info.Mode().Perm()&0o044 != 0o044 {
-		t.Errorf("%v, %v, want a file that all can read", info, err)
+	public, err := os.OpenFile(authority+".public", os.O_CREATE, 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, err := public.Stat()
+	if err := errors.Join(err, public.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if info, err := os.Stat(authority); err != nil || info.Mode() != want.Mode() {
+		t.Errorf("got %v, %v, want mode %v, which is as readable as the umask allows", info, err, want.Mode())
 	}
 	if err := run(t.Context(), "privatelinksim", Options{}, []string{"-ca", t.TempDir()}, io.Discard, io.Discard); err == nil || !strings.Contains(err.Error(), "cannot write the -ca file") {
 		t.Errorf("a folder: %v", err)

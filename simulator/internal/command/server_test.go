@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -263,6 +264,9 @@ func TestEnvironmentFile(t *testing.T) {
 	}
 	if _, ok := env["SSL_CERT_FILE"]; ok || !strings.HasPrefix(env["PRIVATELINKSIM_URL"], "http://127.0.0.1:") {
 		t.Errorf("with -http: %v", env)
+	}
+	if runtime.GOOS == "windows" {
+		return // Windows has no permission bits
 	}
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file with the secrets is %v, %v", info.Mode(), err)

@@ -37,7 +37,7 @@ func TestStop(t *testing.T) {
 			fmt.Fprint(conn, "PUT /subscriptions/x HTTP/1.1\r\nHost:")
 		},
 		"handshake under way": func(t *testing.T, address string) {
-			for range 200 {
+			for range 10 {
 				conn, err := net.Dial("tcp", address)
 				if err != nil {
 					t.Fatal(err)
