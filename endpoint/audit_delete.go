@@ -39,7 +39,8 @@ type DeleteFindingsResult struct {
 //
 // DeleteFindings deletes only in the clouds that [Finding].SafeToDelete lists, and only after it has confirmed
 // the finding over [ClientOptions].ConfirmAfter. It skips a finding that is not marked, an endpoint that has
-// changed since the audit, and an endpoint that might belong to a service other than TiDB Cloud.
+// changed since the audit, a registration whose host name may be in use (see [Client.Audit]), and an endpoint
+// that might belong to a service other than TiDB Cloud.
 //
 // The deletions share their reads and the rate limits, as in [Client.ConnectAll]. An error for one finding does
 // not stop the others. When the context ends, the remaining findings are yielded with its error. Leaving the

@@ -108,7 +108,7 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 		// The order matters: whether to send a request again depends on the outcome of
 		// the whole digest exchange, and the rate limit counts only requests that have
 		// passed authentication.
-		PerRetry: []policy.Policy{resendPolicy{}, throttle, newRateLimitPolicy(clock), timeout, scrubPolicy{}, signer},
+		PerRetry: []policy.Policy{resendPolicy{}, throttle, newRateLimitPolicy(clock), overduePolicy{}, timeout, scrubPolicy{}, signer},
 	}, &core)
 	if err != nil {
 		return nil, &Error{Op: op, Found: err.Error(), Remedy: "check the client options", Err: err}

@@ -2,6 +2,7 @@ package tidbcloud
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 
@@ -37,6 +38,17 @@ func (resendPolicy) Do(req *policy.Request) (*http.Response, error) {
 		err = responseError(resp)
 	}
 	return resp, &finalError{err}
+}
+
+// overduePolicy enforces [pipeline.SendBy]. It must come after the policies that wait.
+type overduePolicy struct{}
+
+// Do implements policy.Policy.
+func (overduePolicy) Do(req *policy.Request) (*http.Response, error) {
+	if pipeline.Overdue(req.Raw().Context()) {
+		return nil, &finalError{fmt.Errorf("%w, because it was delayed for so long that the resource may have changed", errNotSent)}
+	}
+	return req.Next()
 }
 
 // uncertain reports whether a try may have been executed although it did not succeed. A

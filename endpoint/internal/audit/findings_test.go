@@ -246,9 +246,9 @@ func TestAuditOfManyEndpoints(t *testing.T) {
 			t.Errorf("%d endpoints lead to TiDB Cloud, want 48", audit.Endpoints)
 		}
 		// TiDB Cloud's count must not grow with the endpoints: five requests and two Digest challenges for the
-		// first read, three for the second, one for the node groups and one for the final check. Azure gets
+		// first read, three for the second, two for the host names and one for the final check. Azure gets
 		// two lists, and at most two requests for each of 36 registrations and 48 findings.
-		if requests["tidbcloud"] != 12 || requests["azure"] > 2+2*(36+48) {
+		if requests["tidbcloud"] != 13 || requests["azure"] > 2+2*(36+48) {
 			t.Errorf("requests: %v", requests)
 		}
 		e.deleteWhatIsSafe(t, audit)

@@ -62,7 +62,10 @@ func ofDeletedCluster(t *testing.T, w *fixture.Clouds) {
 	time.Sleep(time.Hour)
 }
 
-var orphaned = steps(connect, deleteInAzure)
+var (
+	orphaned      = steps(connect, deleteInAzure)
+	rejectedAlias = steps(func(t *testing.T, w *fixture.Clouds) { w.CreateByAlias(t) }, connect, reject)
+)
 
 // leftovers are the kinds of things that an audit marks as safe to delete.
 var leftovers = map[string]struct {
@@ -72,6 +75,7 @@ var leftovers = map[string]struct {
 }{
 	"orphaned registration": {orphaned, endpoint.Deleted{Registration: true}, 3*time.Minute + 30*time.Second},
 	"rejected":              {steps(connect, reject), endpoint.Deleted{PrivateEndpoint: true, Registration: true}, 3*time.Minute + 40*time.Second},
+	"rejected alias":        {rejectedAlias, endpoint.Deleted{PrivateEndpoint: true, Registration: true}, 3*time.Minute + 40*time.Second},
 	"failed":                {inState(simulator.EndpointStateFailed), endpoint.Deleted{PrivateEndpoint: true, Registration: true}, 3*time.Minute + 40*time.Second},
 	"unregistered":          {inState(simulator.EndpointStateDiscovered), endpoint.Deleted{PrivateEndpoint: true}, 2*time.Minute + 10*time.Second},
 	"rejected unregistered": {steps(create, reject), endpoint.Deleted{PrivateEndpoint: true}, 2*time.Minute + 10*time.Second},
@@ -241,6 +245,11 @@ func TestReusedName(t *testing.T) {
 	run(t, "by a working endpoint", orphaned, func(t *testing.T, w *fixture.Clouds) {
 		w.Spec.NodeGroup.Cluster = w.Sim.AddCluster(simulator.Cluster{}).ClusterID
 		w.Connect(t)
+		mustSkip(t, w, audit(t, w), "did not mark")
+	})
+	run(t, "by a working endpoint with another address", orphaned, func(t *testing.T, w *fixture.Clouds) {
+		w.Spec.NodeGroup.Cluster, w.Spec.PrivateIPAddress = w.Sim.AddCluster(simulator.Cluster{}).ClusterID, "10.0.0.50"
+		w.Connect(t)
 		mustDelete(t, w, audit(t, w))
 		if got := w.Active(t); got != 2 {
 			t.Errorf("got %d working endpoints, want 2", got)
@@ -250,6 +259,65 @@ func TestReusedName(t *testing.T) {
 		mustDelete(t, w, audit(t, w))
 		w.WantConnected(t)
 	})
+}
+
+func TestKeepsAnEndpointThatIsNewerThanItsFailedRegistration(t *testing.T) {
+	recreate := func(t *testing.T, w *fixture.Clouds) { w.Recreate(t) }
+	run(t, "re-created", steps(inState(simulator.EndpointStateFailed), recreate), func(t *testing.T, w *fixture.Clouds) {
+		findings := audit(t, w)[:1]
+		if f := findings[0]; f.Kind != endpoint.FindingKindContradiction || f.SafeToDelete != nil {
+			t.Errorf("got %s, safe to delete in %v, want an unmarked Contradiction", f.Kind, f.SafeToDelete)
+		}
+		saved := slices.Clone(findings) // as an earlier release reported it
+		saved[0].Kind, saved[0].SafeToDelete = endpoint.FindingKindDead, []endpoint.Origin{endpoint.OriginAzure, endpoint.OriginTiDBCloud}
+		mustSkip(t, w, saved, "no longer safe")
+
+		found, err := w.Client.Get(t.Context(), w.Spec, nil)
+		fixture.Check(t, err)
+		fixture.Check(t, found.Endpoint.Unregister(t.Context(), nil))
+		if got := w.Connect(t).Snapshot().NetworkInterfaceID; got != findings[0].NetworkInterfaceID {
+			t.Errorf("the remedy connected the interface %s, want that of the new endpoint", got)
+		}
+	})
+}
+
+func TestKeepsARegistrationThatIsNotMarked(t *testing.T) {
+	run(t, "rejected", steps(connect, reject), func(t *testing.T, w *fixture.Clouds) {
+		findings := audit(t, w)[:1]
+		findings[0].SafeToDelete = []endpoint.Origin{endpoint.OriginAzure}
+		if got := mustDelete(t, w, findings)[0].Deleted; got != (endpoint.Deleted{PrivateEndpoint: true}) || len(w.Sim.Snapshot().Connections) != 2 {
+			t.Errorf("deleted %+v, want only the private endpoint", got)
+		}
+	})
+}
+
+func TestSkipsAnEndpointThatIsRegisteredElsewhere(t *testing.T) {
+	run(t, "rejected", steps(connect, reject), func(t *testing.T, w *fixture.Clouds) {
+		findings := audit(t, w)[:1]
+		f := &findings[0] // as an API key that cannot see the cluster reports it
+		f.NodeGroup, f.Connection, f.SafeToDelete = endpoint.NodeGroupID{}, endpoint.Connection{}, []endpoint.Origin{endpoint.OriginAzure}
+		mustSkip(t, w, findings, "it is registered with clusters/"+w.Cluster.ClusterID)
+	})
+}
+
+func TestFindingsOfTwoAuditsAreSeparate(t *testing.T) {
+	unregistered := func(t *testing.T, w *fixture.Clouds) { fixture.Check(t, w.Connect(t).Unregister(t.Context(), nil)) }
+	for name, test := range map[string]struct{ prepare, replace setup }{
+		"private endpoint": {unregistered, deleteInAzure},
+		"registration":     {orphaned, disconnect},
+	} {
+		run(t, name, test.prepare, func(t *testing.T, w *fixture.Clouds) {
+			earlier := audit(t, w)[0]
+			steps(test.replace, test.prepare)(t, w)
+			time.Sleep(time.Hour)
+			later := audit(t, w)[0]
+			results := deleteAll(t.Context(), t, w, []endpoint.Finding{earlier, later})
+			if !strings.Contains(results[0].Skipped, "changed since the audit") || results[1].Skipped != "" || results[1].Err != nil {
+				t.Errorf("got %+v, want the earlier finding skipped and the later one deleted", results)
+			}
+			w.WantConnected(t)
+		})
+	}
 }
 
 func TestOneFailureDoesNotStopTheOthers(t *testing.T) {

@@ -32,7 +32,7 @@ func TestEveryInterruptionPoint(t *testing.T) {
 		"response lost":           {delivered: true},
 	} {
 		for kind, leftover := range leftovers {
-			sample := in.newAudit && (!testing.Short() || kind == "rejected")
+			sample := in.newAudit && (!testing.Short() || kind == "rejected alias")
 			if !sample && !testsize.Full() {
 				continue
 			}

@@ -69,11 +69,16 @@ func (t *target) connectsToTiDBCloud() bool {
 	return t.clusterKnown() || !strings.EqualFold(service.SubscriptionID, t.spec.EndpointID.SubscriptionID)
 }
 
-// checkHost returns an error if the registration's host name may work again.
+func (t *target) connectsByAlias() bool {
+	_, err := privatelink.ParseAlias(t.ServiceID)
+	return err == nil
+}
+
+// checkHost returns an error if the registration's host name may be in use.
 func (t *target) checkHost(ctx context.Context, hosts *audit.HostCheck) error {
-	change, err := hosts.Change(ctx, t.Finding)
-	if change != "" {
-		return t.changed(change)
+	use, err := hosts.Use(ctx, t.Finding)
+	if use != "" {
+		return t.skip(use)
 	}
 	return errs.Wrap("check the host name of", t.EndpointID, err)
 }
@@ -95,24 +100,24 @@ func (t *target) next(spec model.Spec, now decide.Situation) (model.Action, erro
 		marked.Endpoint.Connection = model.Connection{} // a DISCOVERED entry disappears with its endpoint
 	}
 	rules := decide.Unregistering().Rules
-	if t.Marks(failure.OriginAzure) && now.Verdict(spec).Exists {
+	inAzure := t.Marks(failure.OriginAzure) && now.Verdict(spec).Exists
+	if inAzure {
 		rules = decide.Disconnecting().Rules
 	}
 	action, err := rules(spec, marked)
+	if inAzure && action == model.ActionUnregister && t.connectsByAlias() {
+		action = model.ActionDeleteEndpoint // after an interruption, only the registration could prove whose endpoint it is
+	}
 	if err == nil && !action.Changes() {
 		return action, nil
 	}
 	if change := t.Change(now.Service, now.Endpoint); change != "" {
-		return model.ActionNone, t.changed(change)
+		return model.ActionNone, t.skip("it has changed since the audit: " + change)
 	}
 	if !t.clusterKnown() && now.Elsewhere.ID != "" {
 		return model.ActionNone, t.skip("it is registered with " + now.Elsewhere.NodeGroup.String())
 	}
 	return action, err
-}
-
-func (t *target) changed(change string) error {
-	return t.skip("it has changed since the audit: " + change)
 }
 
 func (t *target) skip(reason string) error {

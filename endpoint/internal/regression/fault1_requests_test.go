@@ -526,7 +526,7 @@ func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 			client: func(w testbed, _ string) *endpoint.Client {
 				return w.process(w.on(listsRegistrations, not(pathHas(w.Spec.NodeGroup.Cluster))).respond(tidbUnavailable))
 			},
-			code: endpoint.CodeUnavailable, findings: "orphan: NoPrivateEndpoint, safe in tidbcloud",
+			code: endpoint.CodeUnavailable, findings: "orphan: NoPrivateEndpoint", // the other cluster may have its IP address
 		},
 		"the key is revoked": {
 			client: func(w testbed, cluster string) *endpoint.Client {

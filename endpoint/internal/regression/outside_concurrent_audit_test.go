@@ -138,7 +138,7 @@ func TestAuditSparesAnAliasThatAnotherClusterIsAccepting(t *testing.T) {
 		if state := w.stateOf(registration); state != "ACTIVE" {
 			t.Fatal("when the audit ends, the registration is", state)
 		}
-		wantFindings(t, audit, "tidb: Dead; tidb: Duplicate; zz-forgotten: Duplicate, safe in azure; "+
+		wantFindings(t, audit, "tidb: Contradiction; tidb: Duplicate; zz-forgotten: Duplicate, safe in azure; "+
 			"zz-forgotten: NotRegistered, safe in azure")
 	})
 }

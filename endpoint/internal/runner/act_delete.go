@@ -4,22 +4,32 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
+
+// preconditionLifetime is how long throttling may delay a deletion before its precondition is checked again. It
+// is longer than the ordinary wait for TiDB Cloud's rate limit, which resets every minute.
+const preconditionLifetime = 90 * time.Second
 
 func (r *Run) beginUnregister(ctx context.Context) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.Group
 	r.report(remote.StepDelete, r.endpoint.ID.String(), "unregistering", "")
 	r.state.BeginUnregister(r.Situation())
 	defer r.client.Seen.MarkDeleting(connection.ID)()
-	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, connection.ID, nil)
+	send := ctx
+	if r.precondition != nil {
+		send = pipeline.SendBy(ctx, time.Now().Add(preconditionLifetime))
+	}
+	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(send, group.Cluster, group.ID, connection.ID, nil)
 	if acceptsDeletion(r.response) {
 		r.noteDeletion(model.ActionUnregister, effects.Deleted)
 	}

@@ -1,0 +1,139 @@
+package audit
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// addresses is what both clouds have shown about the private endpoints that a host name could point to.
+type addresses struct {
+	endpoints map[string]*candidate // by resource ID in lower case
+	// services contains known endpoint services, which show the Azure subscriptions that TiDB Cloud uses.
+	services map[model.NodeGroupID]model.ServiceSnapshot
+	complete bool // no list has failed
+}
+
+// candidate is a private endpoint that either cloud has listed.
+type candidate struct {
+	azure privatelink.PrivateEndpoint // has at least the ID
+	// listed contains its Active, Pending and Discovered entries in TiDB Cloud, except those to be deleted.
+	listed  []model.Connection
+	missing bool // Azure responded that it does not exist
+	// outOfReach means that it is in a subscription that the caller neither audits nor has access to. Its
+	// registration is then trusted, because the endpoint would otherwise block every cleanup forever.
+	outOfReach bool
+}
+
+// hostUse is the reason to keep a host name. The zero value means that nothing can use the host name.
+type hostUse struct {
+	reason   hostReason
+	endpoint string // the name of the private endpoint that the reason refers to
+}
+
+type hostReason int
+
+const (
+	hostUnused         hostReason = iota
+	hostReachesCluster            // the endpoint has the IP address
+	hostWithoutAddress            // the user's own DNS record could point anywhere
+	addressUnknown                // the endpoint's IP address could not be read
+	endpointsUnknown              // a list failed
+)
+
+// useOf decides whether a registration's host name may be in use. It may be if its IP address belongs to a live
+// endpoint of any cluster, or if that could not be determined. The audit and the last check before a deletion
+// both ask this function.
+func (a addresses) useOf(registration model.Connection) hostUse {
+	address := registration.PrivateIPAddress
+	own := a.endpoints[strings.ToLower(registration.EndpointID)]
+	switch {
+	case registration.Host == "":
+		return hostUse{}
+	case address == "":
+		return hostUse{reason: hostWithoutAddress}
+	case own != nil && own.dead() && own.azure.PrivateIPAddress == address:
+		return hostUse{} // any other endpoint with this address is in an unrelated virtual network
+	}
+	var keys []string
+	for key, c := range a.endpoints {
+		if (c.has(address) || c.addressUnknown()) && a.mayReachCluster(c) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	switch i := slices.IndexFunc(keys, func(key string) bool { return a.endpoints[key].has(address) }); {
+	case i >= 0:
+		return hostUse{hostReachesCluster, a.endpoints[keys[i]].azure.ID.Name}
+	case !a.complete:
+		return hostUse{reason: endpointsUnknown}
+	case len(keys) > 0:
+		return hostUse{addressUnknown, a.endpoints[keys[0]].azure.ID.Name}
+	}
+	return hostUse{}
+}
+
+// mayReachCluster reports whether an endpoint carries traffic to a cluster, or may soon.
+func (a addresses) mayReachCluster(c *candidate) bool {
+	accepting := slices.ContainsFunc(c.listed, func(l model.Connection) bool { return l.Status == model.StatusPending })
+	switch {
+	case accepting:
+		return true // Azure's reads can lag behind a recent acceptance
+	case c.missing, c.dead():
+		return false
+	case len(c.listed) > 0, len(c.azure.Connections) == 0:
+		return true
+	}
+	return slices.ContainsFunc(c.azure.Connections, func(connection privatelink.Connection) bool {
+		return !model.Dead(connection.Status) && a.mayBeCluster(connection.ServiceID)
+	})
+}
+
+// mayBeCluster reports whether the target of a connection may be an endpoint service of TiDB Cloud. An alias does
+// not show who owns the service.
+func (a addresses) mayBeCluster(target string) bool {
+	subscription := subscriptionOf(target)
+	if subscription == "" {
+		_, err := privatelink.ParseAlias(target)
+		return err == nil || target == ""
+	}
+	identified := false
+	for _, service := range a.services {
+		if subscriptionOf(service.ResourceID) == subscription {
+			return true
+		}
+		identified = identified || service.Identified()
+	}
+	return !identified
+}
+
+// has reports whether either cloud shows the endpoint with an IP address.
+func (c *candidate) has(address string) bool {
+	return c.azure.PrivateIPAddress == address || slices.ContainsFunc(c.listed, func(l model.Connection) bool { return l.PrivateIPAddress == address })
+}
+
+// addressUnknown reports whether the endpoint could have any IP address. A failed creation may never get one.
+func (c *candidate) addressUnknown() bool {
+	return c.azure.PrivateIPAddress == "" && !c.missing && !c.outOfReach && c.azure.ProvisioningState != privatelink.ProvisioningStateFailed
+}
+
+// dead reports whether every read has shown the endpoint's connections as ended.
+func (c *candidate) dead() bool {
+	alive := func(connection privatelink.Connection) bool { return !model.Dead(connection.Status) }
+	return len(c.azure.Connections) > 0 && !slices.ContainsFunc(c.azure.Connections, alive)
+}
+
+// describe completes a sentence about the host name.
+func (u hostUse) describe() string {
+	switch u.reason {
+	case hostReachesCluster:
+		return "points to the IP address of the private endpoint " + u.endpoint + " and may still work"
+	case hostWithoutAddress:
+		return "is registered without an IP address, but may work through your own DNS record"
+	case addressUnknown:
+		return "may point to the private endpoint " + u.endpoint + ", whose IP address could not be read"
+	}
+	return "may point to a private endpoint that could not be listed"
+}

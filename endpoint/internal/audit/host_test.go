@@ -1,0 +1,83 @@
+package audit
+
+import (
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+func TestHostUse(t *testing.T) {
+	t.Parallel()
+	const (
+		address, elsewhere = "10.0.0.4", "10.0.0.9"
+		cluster            = servicePrefix + "restored"
+		vendor             = "/subscriptions/bbbbbbbb-2222-3333-4444-555555555555/resourceGroups/g/providers/Microsoft.Network/privateLinkServices/s"
+		storage            = "/subscriptions/bbbbbbbb-2222-3333-4444-555555555555/resourceGroups/g/providers/Microsoft.Storage/storageAccounts/a"
+		alias              = "s.aaaaaaaa-2222-3333-4444-555555555555.eastus2.azure.privatelinkservice"
+		approved, rejected = privatelink.ConnectionStatusApproved, privatelink.ConnectionStatusRejected
+	)
+	id := func(name string) privatelink.PrivateEndpointID {
+		return privatelink.PrivateEndpointID{SubscriptionID: "cccccccc-2222-3333-4444-555555555555", ResourceGroupName: "network", Name: name}
+	}
+	shown := func(name, address, target string, status privatelink.ConnectionStatus) candidate {
+		connections := []privatelink.Connection{{ServiceID: target, Status: status}}
+		return candidate{azure: privatelink.PrivateEndpoint{ID: id(name), PrivateIPAddress: address, Connections: connections}}
+	}
+	listed := func(c candidate, status model.Status, address string) candidate {
+		c.listed = []model.Connection{{Status: status, PrivateIPAddress: address}}
+		return c
+	}
+	unread := privatelink.PrivateEndpoint{ID: id("next")}
+	failed := shown("next", "", cluster, privatelink.ConnectionStatusPending)
+	failed.azure.ProvisioningState = privatelink.ProvisioningStateFailed
+	live, own := shown("next", address, cluster, approved), shown("Old", address, cluster, rejected)
+	unused, reaches, unknown := hostUse{}, hostUse{hostReachesCluster, "next"}, hostUse{addressUnknown, "next"}
+
+	for name, test := range map[string]struct {
+		endpoints []candidate
+		edit      func(*addresses, *model.Connection)
+		want      hostUse
+	}{
+		"no endpoint":                   {want: unused},
+		"another address":               {endpoints: []candidate{shown("next", elsewhere, cluster, approved)}, want: unused},
+		"another cluster":               {endpoints: []candidate{live}, want: reaches},
+		"not accepted yet":              {endpoints: []candidate{shown("next", address, cluster, privatelink.ConnectionStatusPending)}, want: reaches},
+		"dead":                          {endpoints: []candidate{listed(shown("next", address, cluster, rejected), model.StatusActive, address)}, want: unused},
+		"another vendor":                {endpoints: []candidate{shown("next", address, vendor, approved)}, want: unused},
+		"another vendor, unread":        {endpoints: []candidate{shown("next", "", vendor, approved)}, want: unused},
+		"storage account":               {endpoints: []candidate{shown("next", address, storage, approved)}, want: unused},
+		"alias":                         {endpoints: []candidate{shown("next", address, alias, approved)}, want: reaches},
+		"no target":                     {endpoints: []candidate{shown("next", address, "", approved)}, want: reaches},
+		"listed, unknown subscription":  {endpoints: []candidate{listed(shown("next", address, vendor, approved), model.StatusActive, elsewhere)}, want: reaches},
+		"registered, missing":           {endpoints: []candidate{listed(candidate{azure: unread, missing: true}, model.StatusActive, address)}, want: unused},
+		"being accepted, missing":       {endpoints: []candidate{listed(candidate{azure: unread, missing: true}, model.StatusPending, address)}, want: reaches},
+		"unreadable":                    {endpoints: []candidate{listed(candidate{azure: unread}, model.StatusActive, elsewhere)}, want: unknown},
+		"out of reach":                  {endpoints: []candidate{listed(candidate{azure: unread, outOfReach: true}, model.StatusActive, elsewhere)}, want: unused},
+		"out of reach, same address":    {endpoints: []candidate{listed(candidate{azure: unread, outOfReach: true}, model.StatusActive, address)}, want: reaches},
+		"failed creation":               {endpoints: []candidate{failed}, want: unused},
+		"a known user comes first":      {endpoints: []candidate{shown("a", "", cluster, approved), live}, want: reaches},
+		"own endpoint has the address":  {endpoints: []candidate{own, live}, want: unused},
+		"own endpoint has a new one":    {endpoints: []candidate{shown("old", elsewhere, cluster, rejected), live}, want: reaches},
+		"own name is reused":            {endpoints: []candidate{shown("old", address, cluster, approved)}, want: hostUse{hostReachesCluster, "old"}},
+		"a list failed":                 {edit: func(a *addresses, _ *model.Connection) { a.complete = false }, want: hostUse{reason: endpointsUnknown}},
+		"registered without an address": {edit: func(_ *addresses, c *model.Connection) { c.PrivateIPAddress = "" }, want: hostUse{reason: hostWithoutAddress}},
+		"no host name":                  {endpoints: []candidate{live}, edit: func(_ *addresses, c *model.Connection) { c.Host = "" }, want: unused},
+		"no service is known": {
+			endpoints: []candidate{shown("next", address, vendor, approved)}, edit: func(a *addresses, _ *model.Connection) { clear(a.services) }, want: reaches,
+		},
+	} {
+		leftover := model.Connection{EndpointID: id("OLD").String(), Host: "old.example", PrivateIPAddress: address}
+		a := addresses{endpoints: map[string]*candidate{}, services: map[model.NodeGroupID]model.ServiceSnapshot{{}: {ResourceID: servicePrefix + "old"}}, complete: true}
+		for _, c := range test.endpoints {
+			a.endpoints[inventory.Key(c.azure.ID)] = &c
+		}
+		if test.edit != nil {
+			test.edit(&a, &leftover)
+		}
+		if got := a.useOf(leftover); got != test.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package cleanup_test
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// freedAddress is the IP address of the registration that orphaned leaves.
+const freedAddress = "10.0.0.5"
+
+// takeAddress gives the freed address to the endpoint "next" of a cluster in another project.
+func takeAddress(state simulator.EndpointState) setup {
+	return func(t *testing.T, w *fixture.Clouds) {
+		cluster := w.Sim.AddCluster(simulator.Cluster{ProjectID: w.Sim.AddProject("restored")}).ClusterID
+		add(t, w, simulator.Endpoint{Name: "next", ClusterID: cluster, State: state, PrivateIPAddress: freedAddress})
+	}
+}
+
+func ofAnotherVendor(name string) setup {
+	return func(t *testing.T, w *fixture.Clouds) {
+		id := w.Spec.EndpointID
+		id.Name = name
+		parameters := privatelink.PrivateEndpointParameters{
+			Location: "eastus2", SubnetID: w.Spec.SubnetID, Service: fixture.AddVendorService(t, w.Sim), PrivateIPAddress: freedAddress,
+		}
+		_, err := w.Azure.BeginCreatePrivateEndpoint(t.Context(), id, parameters, nil)
+		fixture.Check(t, err)
+	}
+}
+
+// unreadable hides the private endpoint "next" from the client, as a role for only some resource groups does.
+func unreadable(t *testing.T, w *fixture.Clouds) {
+	w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
+		if strings.HasSuffix(r.URL.Path, "/privateEndpoints") {
+			return fixture.Rewrite(fixture.AzureHost, `"value":`, `"value":[],"hidden":`)(w.Sim).Do(r)
+		}
+		resp, err := w.Sim.Do(r)
+		if err == nil && strings.HasSuffix(r.URL.Path, "/privateEndpoints/next") {
+			resp.StatusCode = http.StatusForbidden
+		}
+		return resp, err
+	}), w.Sim.Account().APIKey, policy.RetryOptions{})
+}
+
+// orphanOf returns the finding about the registration that orphaned leaves.
+func orphanOf(t *testing.T, w *fixture.Clouds) []endpoint.Finding {
+	t.Helper()
+	findings := slices.DeleteFunc(audit(t, w), func(f endpoint.Finding) bool {
+		return f.Kind != endpoint.FindingKindNoPrivateEndpoint || f.EndpointID != w.Spec.EndpointID.String()
+	})
+	if len(findings) != 1 {
+		t.Fatalf("got the findings %+v, want one", findings)
+	}
+	return findings
+}
+
+func TestAuditAndLastCheckAgreeOnHostNames(t *testing.T) {
+	const works = "the IP address of the private endpoint next"
+	for name, test := range map[string]struct {
+		change setup
+		reason string // "" if the registration is deleted
+	}{
+		"restored cluster":             {takeAddress(simulator.EndpointStateActive), works},
+		"wrong address":                {takeAddress(simulator.EndpointStateWrongAddress), works},
+		"being accepted":               {takeAddress(simulator.EndpointStatePending), works},
+		"not accepted":                 {takeAddress(simulator.EndpointStateDiscovered), works},
+		"unreadable":                   {steps(takeAddress(simulator.EndpointStateActive), unreadable), works},
+		"unreadable, wrong address":    {steps(takeAddress(simulator.EndpointStateWrongAddress), unreadable), "could not be read"},
+		"dead endpoint":                {takeAddress(simulator.EndpointStateDisconnected), ""},
+		"another leftover":             {takeAddress(simulator.EndpointStateGone), ""},
+		"another vendor":               {ofAnotherVendor("theirs"), ""},
+		"another vendor with the name": {ofAnotherVendor("tidb"), ""},
+	} {
+		run(t, name, orphaned, func(t *testing.T, w *fixture.Clouds) {
+			saved := orphanOf(t, w)
+			test.change(t, w)
+			time.Sleep(time.Minute)
+			fresh := orphanOf(t, w)
+			if marked := len(fresh[0].SafeToDelete) > 0; marked != (test.reason == "") || !strings.Contains(fresh[0].Remedy, test.reason) {
+				t.Errorf("a new audit marks %v with the remedy %q, want the reason %q", fresh[0].SafeToDelete, fresh[0].Remedy, test.reason)
+			}
+			if fresh[0].State == endpoint.StateOtherService {
+				saved = fresh // the saved finding is skipped, because its name is in use again
+			}
+			if test.reason != "" {
+				mustSkip(t, w, saved, test.reason)
+			} else if got := mustDelete(t, w, saved)[0].Deleted; got != (endpoint.Deleted{Registration: true}) {
+				t.Errorf("deleted %+v, want only the registration", got)
+			}
+		})
+	}
+}
+
+func TestFailedListStopsTheDeletion(t *testing.T) {
+	for _, path := range []string{"/projects", "/clusters/-/tidbNodeGroups/-/privateEndpointConnections", "/privateEndpoints", "/privateEndpoints/working"} {
+		run(t, path, orphaned, func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)
+			w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
+				resp, err := w.Sim.Do(r)
+				if err == nil && resp.StatusCode == http.StatusOK && strings.HasSuffix(r.URL.Path, path) {
+					resp.StatusCode = http.StatusServiceUnavailable
+				}
+				return resp, err
+			}), w.Sim.Account().APIKey, policy.RetryOptions{})
+			if r := deleteAll(t.Context(), t, w, findings)[0]; !errors.Is(r.Err, endpoint.ErrTemporary) || r.Deleted.Registration {
+				t.Errorf("got %+v and %v, want a temporary error and no deletion", r.Deleted, r.Err)
+			}
+		})
+	}
+}
+
+// The first check finds the host name unused. TiDB Cloud then throttles the deletion, and the address is reused.
+func TestDelayedDeletionChecksTheHostNameAgain(t *testing.T) {
+	for name, prepare := range map[string]setup{"orphaned": orphaned, "alias": rejectedAlias} {
+		run(t, name, prepare, func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)[:1]
+			fixture.Check(t, w.Sim.InjectFault(simulator.Fault{
+				Cloud: "tidbcloud", Method: http.MethodDelete, Status: http.StatusTooManyRequests, RetryAfter: 5 * time.Minute,
+			}))
+			results := make(chan []endpoint.DeleteFindingsResult, 1)
+			go func() { results <- slices.Collect(w.Client.DeleteFindings(t.Context(), findings, nil)) }()
+			time.Sleep(3 * time.Minute)
+			takeAddress(simulator.EndpointStateActive)(t, w)
+			if r := (<-results)[0]; r.Err != nil || !strings.Contains(r.Skipped, "the private endpoint next") || r.Deleted.Registration {
+				t.Errorf("got %+v, the error %v and Skipped %q, want the registration to be skipped", r.Deleted, r.Err, r.Skipped)
+			}
+		})
+	}
+}
