@@ -22,6 +22,7 @@ runs:
           ~/go/pkg/mod
           ~/.cache/go-build
           ~/Library/Caches/go-build
+          ~/AppData/Local/go-build
           ~/.cache/tidbprivatelink-ci
         key: ${{ inputs.cache }}-${{ runner.os }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', '.ci/*') }}
         restore-keys: ${{ inputs.cache }}-${{ runner.os }}-${{ steps.go.outputs.go-version }}-
