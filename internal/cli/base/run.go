@@ -8,7 +8,6 @@ import (
 	"io"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -248,7 +247,7 @@ func (a *App) Print(d *output.Document) error {
 	for _, warning := range d.Warnings {
 		a.Warn(warning)
 	}
-	if errors.Is(err, syscall.EPIPE) {
+	if isClosedPipe(err) {
 		return exit.ErrOutputClosed
 	}
 	if err != nil {
