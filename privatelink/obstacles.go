@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // Action is an Azure RBAC action on private endpoints.
@@ -59,8 +61,8 @@ func (c *Client) ListObstacles(ctx context.Context, id PrivateEndpointID, _ *Lis
 		readAuthorization(ctx, c, id, "locks", "2020-05-01", &locks),
 		readAuthorization(ctx, c, id, "permissions", "2022-04-01", &permissions),
 	}
-	if ctx.Err() != nil {
-		return nil, newError("list obstacles", id.String(), errors.Join(lists...))
+	if err := errors.Join(lists...); ctx.Err() != nil || errors.Is(err, failure.ErrInterrupted) {
+		return nil, newError("list obstacles", id.String(), err)
 	}
 	var obstacles []Obstacle
 	for _, action := range PossibleActionValues() {

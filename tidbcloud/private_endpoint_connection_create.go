@@ -114,7 +114,7 @@ func (c *Client) createConnection(ctx context.Context, name, clusterID, nodeGrou
 				return created, nil, nil
 			}
 		}
-		return PrivateEndpointConnection{}, nil, err
+		return PrivateEndpointConnection{}, nil, failure.Ended(err, ctx.Err())
 	}
 	if (resourceID{value: connection.PrivateEndpointConnectionID}).check() != "" {
 		return PrivateEndpointConnection{}, nil,
