@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
@@ -142,19 +143,14 @@ func (r *Run) classify(problems []error, state error) error {
 	return nil
 }
 
-// readDenied handles a removal that may not read its private endpoint. A role assignment is deleted
-// with its resource group, after which Azure responds with 403 instead of 404 (documented). The two
-// cases look the same in Azure, so only TiDB Cloud can show that the endpoint is gone. An unknown
-// subscription may only have moved to another tenant, so a recorded endpoint never counts as gone there.
+// readDenied handles a removal that may not read its private endpoint.
 func (r *Run) readDenied(err error) error {
 	connection := r.endpoint.Snapshot().Connection
-	gone := r.neverCreated && connection == model.Connection{}
-	if o := r.record; o != nil && errs.NoRole(err) {
-		// A working registration can have a message (documented), so only a new message counts (assumed).
-		broken := connection.ID == o.Registration && (connection.Message != "" && !o.HadMessage || connection.Status == model.StatusDeleting)
-		gone = connection.ID == "" || broken
+	read := decide.DeniedRead{Err: err, Connection: connection, NeverCreated: r.neverCreated}
+	if r.record != nil {
+		read.Recorded = &decide.RecordedRegistration{ID: r.record.Registration, HadMessage: r.record.HadMessage}
 	}
-	if gone {
+	if read.ShowsGone() {
 		r.hidden = true
 		r.endpoint.SetAzure(privatelink.PrivateEndpoint{})
 		return nil
