@@ -138,9 +138,10 @@ func (c *Client) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "private
 // clients are armnetwork's clients for one subscription. Its factory would make this package
 // compile the operations of all other clients, too, and every program link them.
 type clients struct {
-	endpoints  *armnetwork.PrivateEndpointsClient
-	networks   *armnetwork.VirtualNetworksClient
-	interfaces *armnetwork.InterfacesClient
+	endpoints      *armnetwork.PrivateEndpointsClient
+	networks       *armnetwork.VirtualNetworksClient
+	interfaces     *armnetwork.InterfacesClient
+	securityGroups *armnetwork.ApplicationSecurityGroupsClient
 }
 
 // clientsOf returns the clients for a subscription, which c keeps, because each has a
@@ -164,7 +165,11 @@ func clientsOf(c *Client, subscriptionID string) (*clients, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &clients{endpoints, networks, interfaces}
+	securityGroups, err := armnetwork.NewApplicationSecurityGroupsClient(subscriptionID, c.credential, &c.options)
+	if err != nil {
+		return nil, err
+	}
+	made := &clients{endpoints, networks, interfaces, securityGroups}
 	c.subscriptions[key] = made
 	return made, nil
 }

@@ -19,9 +19,9 @@ import (
 func remedyForDenial(response *azcore.ResponseError, code string, body errorBody) failure.Advice {
 	switch code {
 	case "AuthorizationFailed":
-		return cmp.Or(remedyForAction(body.Message), remedyForRequest(response))
+		return cmp.Or(remedyForAction(response, body.Message), remedyForRequest(response))
 	case "LinkedAuthorizationFailed":
-		return cmp.Or(remedyForAction(body.Message),
+		return cmp.Or(remedyForAction(response, body.Message),
 			"grant your Azure identity access to the linked resource in the error message; a subnet requires Microsoft.Network/virtualNetworks/subnets/join/action")
 	case "RequestDisallowedByPolicy":
 		return remedyForPolicy(body)
@@ -35,7 +35,7 @@ func remedyForDenial(response *azcore.ResponseError, code string, body errorBody
 var deniedAction = regexp.MustCompile(`(?i)action(?:\(s\))? '([^']+)' (?:over scope|on the (?:'\d+' )?linked scope(?:\(s\))?) '([^']*)'`)
 
 // remedyForAction returns "" if the message does not specify the missing permission.
-func remedyForAction(message string) failure.Advice {
+func remedyForAction(response *azcore.ResponseError, message string) failure.Advice {
 	match := deniedAction.FindStringSubmatch(message)
 	if match == nil {
 		return ""
@@ -48,6 +48,8 @@ func remedyForAction(message string) failure.Advice {
 	}
 	advice := "grant your Azure identity " + fromResponse(match[1]) + " on " + cmp.Or(fromResponse(match[2]), "the linked resource")
 	switch {
+	case partOfChange(response) && (reads || network):
+		advice += ", for example with the Network Contributor role" + roleScopes
 	case reads:
 		advice += ", for example with the Reader role"
 	case network:
@@ -56,8 +58,11 @@ func remedyForAction(message string) failure.Advice {
 	return advice + roleDelay
 }
 
-// remedyForRequest suggests the smallest built-in role that allows the denied request.
+// remedyForRequest suggests the smallest built-in role that allows the operation of the denied request.
 func remedyForRequest(response *azcore.ResponseError) failure.Advice {
+	if partOfChange(response) {
+		return "assign the Network Contributor role on the resource to your Azure identity" + roleScopes + roleDelay
+	}
 	role := failure.Advice("Network Contributor")
 	// A failed operation is also reported in the response to a GET, but with status 200.
 	if raw := response.RawResponse; response.StatusCode == http.StatusForbidden && raw != nil && raw.Request != nil && raw.Request.Method == http.MethodGet {
@@ -66,7 +71,15 @@ func remedyForRequest(response *azcore.ResponseError) failure.Advice {
 	return "assign the " + role + " role on the resource to your Azure identity" + roleDelay
 }
 
-const roleDelay = "; role assignments can take a few minutes to apply"
+// partOfChange reports whether the denied request belongs to an operation that needs more than the Reader role.
+func partOfChange(response *azcore.ResponseError) bool {
+	return response.RawResponse != nil && pipeline.PartOfChange(response.RawResponse.Request)
+}
+
+const (
+	roleScopes = ". To create and delete endpoints, assign that role on the resource groups of the endpoint and its virtual network"
+	roleDelay  = "; role assignments can take a few minutes to apply"
+)
 
 // additionalInfo is an entry of an error's additionalInfo. Only the type PolicyViolation has these
 // fields (reported).

@@ -78,7 +78,7 @@ func (p PrivateEndpointParameters) Validate() error {
 		}
 	}
 	for _, id := range p.ApplicationSecurityGroupIDs {
-		if err := checkSecurityGroupID(id); err != nil {
+		if _, err := parseSecurityGroupID(id); err != nil {
 			return err
 		}
 	}

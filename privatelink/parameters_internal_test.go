@@ -43,7 +43,7 @@ func TestRepairAddsEachSecurityGroupOnce(t *testing.T) {
 func TestCheckSecurityGroupID(t *testing.T) {
 	t.Parallel()
 	for _, id := range []string{sampleGroups + "db", strings.ToUpper(sampleGroups + "db"), `"` + sampleGroups + "db\"\r\n"} {
-		if err := checkSecurityGroupID(id); err != nil {
+		if _, err := parseSecurityGroupID(id); err != nil {
 			t.Errorf("%q: %v", id, err)
 		}
 	}
@@ -52,7 +52,7 @@ func TestCheckSecurityGroupID(t *testing.T) {
 		strings.Replace(sampleGroups, "application", "network", 1) + "db",
 		strings.Replace(sampleGroups, "0000-", "", 1) + "db",
 	} {
-		if err := checkSecurityGroupID(id); !errors.Is(err, ErrInvalidArgument) {
+		if _, err := parseSecurityGroupID(id); !errors.Is(err, ErrInvalidArgument) {
 			t.Errorf("%q: got %v, want ErrInvalidArgument", id, err)
 		}
 	}

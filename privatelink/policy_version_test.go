@@ -2,6 +2,7 @@ package privatelink_test
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"reflect"
 	"strings"
@@ -71,6 +72,14 @@ func callEveryMethod(t *testing.T, sim *simulator.Simulator, c *privatelink.Clie
 	p := privatelink.PrivateEndpointParameters{Location: listed[0].Location, SubnetID: listed[0].SubnetID, Service: service}
 	inGroup := &privatelink.ListPrivateEndpointsOptions{ResourceGroupName: id.ResourceGroupName, IncludePrivateIPAddresses: true}
 
+	group := strings.Replace(id.String(), "privateEndpoints", "applicationSecurityGroups", 1)
+	put := request(t, sim, http.MethodPut, group)
+	put.Body = io.NopCloser(strings.NewReader(`{"location":"` + p.Location + `"}`))
+	put.Header.Set("Content-Type", "application/json")
+	if _, err := sim.Do(put); err != nil {
+		t.Fatal(err)
+	}
+
 	results := map[string]error{"Format": nil, "Tracer": nil} // they send no request
 	results["BeginCreatePrivateEndpoint"] = pollToEnd(c.BeginCreatePrivateEndpoint(ctx, id, p, nil))
 	results["BeginRepairPrivateEndpoint"] = pollToEnd(c.BeginRepairPrivateEndpoint(ctx, id, p, nil))
@@ -78,6 +87,7 @@ func callEveryMethod(t *testing.T, sim *simulator.Simulator, c *privatelink.Clie
 	_, results["NewListPrivateEndpointsPager"] = walk(t, c.NewListPrivateEndpointsPager(id.SubscriptionID, inGroup))
 	_, results["GetPrivateEndpoint"] = c.GetPrivateEndpoint(ctx, id, nil)
 	_, results["GetPrivateIPAddresses"] = c.GetPrivateIPAddresses(ctx, listed, nil)
+	_, results["GetApplicationSecurityGroupLocation"] = c.GetApplicationSecurityGroupLocation(ctx, group, nil)
 	_, results["GetSubnet"] = c.GetSubnet(ctx, p.SubnetID, nil)
 	_, results["GetIPAddressAvailability"] = c.GetIPAddressAvailability(ctx, p.SubnetID, "10.0.0.9", nil)
 	_, results["ListObstacles"] = c.ListObstacles(ctx, id, nil)

@@ -138,17 +138,17 @@ func remedyByCode(code string) failure.Advice {
 	switch code {
 	// The references of a new endpoint.
 	case "InvalidResourceReference":
-		return "check that the virtual network, the subnet and any application security groups exist and are in the same region as the private endpoint"
+		return "check that the virtual network, the subnet and any application security groups exist and are in the same region as the private endpoint" + failure.MayBeNew
 	case "ThirdPartyPrivateLinkServiceProvidedDuringPrivateEndpointCreationDoesNotExistOrIsNotVisible":
 		return "check that the resource ID of the endpoint service is correct and that the service is not being deleted"
 	case "MissingParameterOnPrivateLinkServiceConnection":
 		return "use the resource ID of a private link service; endpoints for Azure platform services require a group ID, which is not supported"
 	case "ResourceGroupNotFound":
-		return "check the resource group name and the subscription, or create the resource group"
+		return "check the resource group name and the subscription, or create the resource group" + failure.MayBeNew
 	case "ResourceGroupBeingDeleted":
 		return "use another resource group, or create the group again after its deletion has finished"
 	case "ResourceNotFound", "NotFound":
-		return "check the resource name, or create the resource"
+		return "check the resource name, or create the resource" + failure.MayBeNew
 	case "SubscriptionNotFound": // assumed
 		return "check that the subscription ID is correct and that the credential belongs to the subscription's tenant"
 

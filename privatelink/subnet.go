@@ -59,7 +59,7 @@ func (c *Client) GetSubnet(ctx context.Context, id SubnetID, options *GetSubnetO
 	}
 	return Subnet{}, &Error{
 		Op: op, Origin: failure.OriginAzure, Resource: id.String(), Found: "the subnet does not exist in the virtual network",
-		Remedy: "check the subnet name, or create the subnet", Err: ErrNotFound,
+		Remedy: "check the subnet name, or create the subnet" + failure.MayBeNew, Err: ErrNotFound,
 	}
 }
 

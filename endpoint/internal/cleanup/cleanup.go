@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/runner"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // Result is the outcome in an endpoint.DeleteFindingsResult.
@@ -26,7 +27,7 @@ type Result struct {
 func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dryRun bool) iter.Seq2[int, Result] {
 	return func(yield func(int, Result) bool) {
 		var failed error // the first one, for the span
-		ctx, end := c.StartSpan(ctx, "Client.DeleteFindings")
+		ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.DeleteFindings")
 		defer end(&failed)
 		report := func(t *target, result Result) bool {
 			failed = cmp.Or(failed, result.Err)

@@ -40,9 +40,9 @@ func (s Situation) showsRecorded() bool { return s.Endpoint.Connection.ID == s.R
 func (o Observation) clusterMissing() bool { return o.ServiceGone || o.NodeGroupMissing }
 
 // LacksPrerequisite reports whether the run is about to reject a spec that refers to a missing resource,
-// before anything has started.
+// before anything has started. What an earlier read has shown is no typo, so it does not count.
 func (g Goal) LacksPrerequisite(now Situation) bool {
-	return g.Preflight && now.NotFound != nil && now.untouched()
+	return g.Preflight && now.NotFound != nil && now.untouched() && !now.SubnetShown
 }
 
 // recentlyChanged reports whether this run, or a call just before it, may have changed the endpoint.

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"errors"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
@@ -35,7 +36,8 @@ func (m *Memory) RetryChange(action model.Action, err error, service model.Servi
 // RetryOperation counts an Azure operation that failed, and reports whether the run should start it again.
 func (m *Memory) RetryOperation(action model.Action, err error, t Timing, now time.Time) bool {
 	m.Busy.Add(string(action), now)
-	if !errs.Busy(err) || m.Busy.Confirmed(t.ConfirmAfter, now) {
+	mayPass := errs.Busy(err) || errors.Is(err, errs.ErrStaleReference)
+	if !mayPass || m.Busy.Confirmed(t.ConfirmAfter, now) {
 		return false
 	}
 	m.AllowRetry(action)

@@ -4,6 +4,8 @@ import (
 	"errors"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // UnknownSubscription reports whether the credential's tenant does not have the subscription. The
@@ -18,3 +20,13 @@ func NoRole(err error) bool {
 	var response *azcore.ResponseError
 	return errors.As(err, &response) && response.ErrorCode == "AuthorizationFailed"
 }
+
+// KeyDenied reports whether TiDB Cloud denied a request with its code for a project that the API key may not
+// change (documented). No source shows what another 403 means.
+func KeyDenied(err error) bool {
+	var response *azcore.ResponseError
+	return errors.Is(err, failure.ErrPermission) && errors.As(err, &response) && response.ErrorCode == "49900003"
+}
+
+// ErrStaleReference marks a creation that Azure rejected because it did not find a resource that it has shown.
+var ErrStaleReference = errors.New("a referenced resource is not visible yet")

@@ -6,14 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -117,7 +115,7 @@ func (r *Run) sendCreate(ctx context.Context, now model.EndpointSnapshot, parame
 // createRefused returns the error of a rejected creation, or nil if another client is creating or
 // has created the endpoint. Azure allows one creation at a time.
 func (r *Run) createRefused(ctx context.Context, err error) error {
-	refused := errs.Wrap(errs.OpConnect, r.endpoint.ID.String(), explainCreation(err, r.spec, r.service.Snapshot().Region))
+	refused := errs.Wrap(errs.OpConnect, r.endpoint.ID.String(), r.explainCreation(ctx, err))
 	if errs.Throttled(err) {
 		return refused // the run reads after the pause
 	}
@@ -143,27 +141,4 @@ func (r *Run) recheckRegistration(ctx context.Context) error {
 // createFailed does what createRefused does for an operation that failed.
 func (r *Run) createFailed(ctx context.Context, err error) error {
 	return r.failed(ctx, model.ActionCreateEndpoint, r.createRefused(ctx, err))
-}
-
-// explainCreation gives the refusal of a creation the remedy that only the run knows: Azure's
-// error for a network in another region does not tell the right one, and that for a name that is
-// taken does not tell that the endpoint is gone.
-func explainCreation(err error, spec model.Spec, region string) error {
-	var reply *azcore.ResponseError
-	var azure *failure.Error
-	if !errors.As(err, &azure) || !errors.As(err, &reply) {
-		return err
-	}
-	explained := *azure
-	switch {
-	case reply.ErrorCode == "InvalidResourceReference":
-		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region" + remedyPeering
-		if len(spec.ApplicationSecurityGroupIDs) > 0 {
-			explained.Remedy = "check that each application security group exists in " + region + ", and " + explained.Remedy
-		}
-	case errs.NameTaken(err):
-		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"
-		explained.Remedy = "wait, then try again, or use another name"
-	}
-	return &explained
 }

@@ -25,10 +25,16 @@ func (r *Run) needsAuthorization() bool {
 
 // authorize returns an error unless TiDB Cloud confirms that the API key may change registrations. A
 // key that may register an endpoint may also delete the registration (assumed), and TiDB Cloud can
-// validate the former without doing it.
+// validate the former without doing it. A creation can be undone, so only a refusal of the key itself stops it.
 func (r *Run) authorize(ctx context.Context) error {
 	e := r.endpoint.Snapshot()
 	refusal, err := r.validate(ctx, cmp.Or(e.PrivateIPAddress, e.Connection.PrivateIPAddress, r.spec.PrivateIPAddress, anyAddress(nil)))
+	if r.state.Action == model.ActionCreateEndpoint {
+		if err = cmp.Or(refusal, err); refusesKey(err) {
+			return err
+		}
+		return nil
+	}
 	if r.state.ReadOnly = errors.Is(refusal, failure.ErrPermission) && r.goal.Removes && e.Connection.Status.Acceptable(); r.state.ReadOnly {
 		return nil
 	}
@@ -42,26 +48,36 @@ func (r *Run) authorize(ctx context.Context) error {
 	return err
 }
 
+// refusesKey reports whether an error is one of TiDB Cloud's documented refusals of an API key.
+func refusesKey(err error) bool {
+	limited := errors.Is(err, failure.ErrRateLimited) && !errs.QuotaExceeded(err)
+	return limited || errors.Is(err, failure.ErrAuthentication) || errs.KeyDenied(err)
+}
+
 // validate asks TiDB Cloud whether it would register the endpoint, and returns its rejection, if
 // any. It returns err if TiDB Cloud has not decided, so that nothing is known about the API key's
 // role. Runs that share reads ask once for each node group.
 func (r *Run) validate(ctx context.Context, address string) (refusal, err error) {
 	group, id := r.service.Group, r.spec.EndpointID.String()
-	refusal, err = remote.Cached(r.source.Reads(), validationKey(group), func() (error, error) {
+	type result struct{ refusal, undecided error }
+	got, err := remote.Cached(r.source.Reads(), validationKey(group), func() (result, error) {
 		err := r.client.tidb.ValidatePrivateEndpointConnection(ctx, group.Cluster, group.ID,
 			tidbcloud.CreatePrivateEndpointConnectionParameters{EndpointID: id, PrivateIPAddress: address}, nil)
 		if errors.Is(err, failure.ErrReportedMissing) {
 			// The response is about the endpoint only if the API key can still see the cluster.
 			if _, err := r.client.tidb.GetCluster(ctx, group.Cluster, nil); err != nil {
-				return nil, err
+				return result{}, err
 			}
 		}
 		rejected := errs.Rejected(err) && !errors.Is(err, failure.ErrTemporary) && !errors.Is(err, failure.ErrAuthentication) && !errs.NotShown(err)
-		if rejected || errors.Is(err, failure.ErrValidationResult) {
-			return err, nil
+		switch {
+		case rejected, errors.Is(err, failure.ErrValidationResult):
+			return result{refusal: err}, nil
+		case refusesKey(err), ctx.Err() != nil:
+			return result{}, err
 		}
-		return nil, err
+		return result{undecided: err}, nil // shared, because it may be the response to every validation
 	})
 	op := "check whether " + group.String() + " accepts"
-	return errs.Wrap(op, id, refusal), errs.Wrap(op, id, err)
+	return errs.Wrap(op, id, got.refusal), errs.Wrap(op, id, cmp.Or(err, got.undecided))
 }

@@ -126,22 +126,15 @@ func TestLastingRefusalsAreTold(t *testing.T) {
 	}
 }
 
-// Connect finds that an API key may not register endpoints, or that a cluster takes no more, before
-// it creates anything.
+// Connect finds that an API key may not register endpoints before it creates anything.
 func TestNothingIsCreatedThatCouldNotBeRegistered(t *testing.T) {
 	t.Parallel()
 	type test struct {
 		key    func(*simulator.Simulator) simulator.APIKey
-		fault  *simulator.Fault
 		is     error
 		remedy string
 	}
-	tests := map[string]test{
-		"limit": {fault: &simulator.Fault{
-			Method: http.MethodPost, Path: "privateEndpointConnections", Kind: simulator.FaultKindRefuse, Status: 400, Times: -1,
-			Body: `{"code":8,"message":"the limit of endpoints is reached","details":[]}`,
-		}, remedy: "the limit of endpoints is reached"},
-	}
+	tests := map[string]test{}
 	for _, role := range []simulator.Role{simulator.RoleProjectViewer, simulator.RoleOrganizationMember} {
 		tests[string(role)] = test{key: func(sim *simulator.Simulator) simulator.APIKey {
 			return sim.AddAPIKey(role, sim.Account().ProjectID)
@@ -153,13 +146,8 @@ func TestNothingIsCreatedThatCouldNotBeRegistered(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{Key: test.key})
-					if test.fault != nil {
-						if err := w.Sim.InjectFault(*test.fault); err != nil {
-							t.Fatal(err)
-						}
-					}
 					err := act(t.Context(), w)
-					if err == nil || test.is != nil && !errors.Is(err, test.is) || !strings.Contains(err.Error(), test.remedy) {
+					if !errors.Is(err, test.is) || !strings.Contains(err.Error(), test.remedy) {
 						t.Errorf("error %v, want %v with %q", err, test.is, test.remedy)
 					}
 					if n := len(w.Sim.Snapshot().PrivateEndpoints); n != 0 {

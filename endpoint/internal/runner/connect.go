@@ -6,11 +6,12 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // Connect implements endpoint.Client.Connect.
 func (c *Client) Connect(ctx context.Context, spec model.Spec) (_ *remote.Endpoint, err error) {
-	ctx, end := c.StartSpan(ctx, "Client.Connect")
+	ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.Connect")
 	defer end(&err)
 	spec = model.CompleteSpecs(spec)[0]
 	if err := spec.ValidateConnect(); err != nil {

@@ -7,11 +7,12 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // Disconnect implements endpoint.Client.Disconnect.
 func (c *Client) Disconnect(ctx context.Context, spec model.Spec) (err error) {
-	ctx, end := c.StartSpan(ctx, "Client.Disconnect")
+	ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.Disconnect")
 	defer end(&err)
 	spec = model.CompleteSpecs(spec)[0]
 	if err := spec.ValidateNames(); err != nil {

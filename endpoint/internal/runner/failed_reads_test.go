@@ -60,35 +60,28 @@ func TestRefusedRegistrationOfWhatIsDead(t *testing.T) {
 // If a look failed, nothing counts as missing.
 func TestFailedLookDoesNotMakeWhatIsMissing(t *testing.T) {
 	t.Parallel()
-	for _, status := range []int{401, 412} {
-		synctest.Test(t, func(t *testing.T) {
-			w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
-				switch {
-				case kind == traffic.GetCluster && n == 1:
-					return traffic.Refusal(r, 404), nil
-				case kind == traffic.GetNetwork && n <= 2: // a 401 is sent again once
-					return traffic.Refusal(r, status), nil
-				}
-				return nil, nil
-			})})
-			_, err := w.Client.Connect(t.Context(), w.Spec, nil)
-			if err == nil || errors.Is(err, endpoint.ErrNotFound) {
-				t.Errorf("%d: error %v, want that of the network alone", status, err)
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
+			switch {
+			case kind == traffic.GetCluster && n == 1:
+				return traffic.Refusal(r, 404), nil
+			case kind == traffic.GetNetwork && n <= 2: // a 401 is sent again once
+				return traffic.Refusal(r, 401), nil
 			}
-		})
-	}
+			return nil, nil
+		})})
+		_, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		if err == nil || errors.Is(err, endpoint.ErrNotFound) {
+			t.Errorf("error %v, want that of the network alone", err)
+		}
+	})
 }
 
 // The error of a look that failed also says what is wrong with the spec.
 func TestFailedLookKeepsWhatIsWrong(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, _ int) (*http.Response, error) {
-			if kind == traffic.Validate {
-				return traffic.Refusal(r, 403), nil
-			}
-			return nil, nil
-		})})
+		w := errorForm{403, `{"code":49900003,"message":"m"}`}.respondTo(t, isRoleCheck)
 		w.Spec.PrivateIPAddress = "10.9.9.9"
 		_, err := w.Client.Connect(t.Context(), w.Spec, nil)
 		if !errors.Is(err, endpoint.ErrPermission) || !errors.Is(err, endpoint.ErrInvalidArgument) {

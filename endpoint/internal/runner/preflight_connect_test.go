@@ -149,7 +149,7 @@ func TestConnectRefusesWhatDoesNotFit(t *testing.T) {
 		},
 			endpoint.ErrPermission, "Network Contributor"},
 		"no Azure role": {func(t *testing.T, w *fixture.Clouds) { w.Spec.EndpointID.SubscriptionID = w.Sim.AddSubscription("") },
-			endpoint.ErrPermission, "Reader"},
+			endpoint.ErrPermission, "Network Contributor"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -7,7 +7,9 @@ import (
 	"net/http"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -74,22 +76,52 @@ func TestRoleCheckAcceptsEachFormOfRejection(t *testing.T) {
 	}
 }
 
-func TestRoleCheckStopsConnectBeforeAnyChange(t *testing.T) {
+func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
 	t.Parallel()
 	for form, want := range map[errorForm]endpoint.Code{
-		{403, `{"code":49900003,"message":"m"}`}:             endpoint.CodePermissionDenied,
-		{400, `{"code":8,"message":"m"}`}:                    endpoint.CodeQuotaExceeded,
-		{503, `{"code":503,"message":"m",` + internalDetail}: endpoint.CodeUnavailable,
-		{500, `<html>Proxy error</html>`}:                    endpoint.CodeUnavailable,
-		{404, `<html>Not found</html>`}:                      endpoint.CodeUnavailable,
+		{403, `{"code":49900003,"message":"m"}`}:                                   endpoint.CodePermissionDenied,
+		{403, `{"code":403,"message":"m","details":[{"servingData":"49900003"}]}`}: endpoint.CodePermissionDenied,
+		{401, `{"code":49900001,"message":"m"}`}:                                   endpoint.CodeAuthenticationFailed,
+		{403, `{"code":403,"message":"m"}`}:                                        "",
+		{403, `{"code":7,"message":"m"}`}:                                          "",
+		{400, `{"code":8,"message":"m"}`}:                                          "",
+		{500, `{"code":500,"message":"m"}`}:                                        "",
+		{501, `{}`}:                                                                "",
+		{503, `{"code":503,"message":"m",` + internalDetail}:                       "",
+		{500, `<html>Proxy error</html>`}:                                          "",
+		{404, `<html>Not found</html>`}:                                            "",
 	} {
-		synctest.Test(t, func(t *testing.T) {
-			w := form.respondTo(t, isRoleCheck)
-			if _, err := w.Client.Connect(t.Context(), w.Spec, nil); endpoint.CodeOf(err) != want || w.Writes(0) != 0 {
-				t.Errorf("%v: got %v after %d writes, want %s after none", form, err, w.Writes(0), want)
+		for caller, connect := range creators() {
+			if caller == "CreateEndpoint" && want != "" {
+				continue // another team may accept the endpoint
 			}
-		})
+			synctest.Test(t, func(t *testing.T) {
+				w := form.respondTo(t, isRoleCheck)
+				err := connect(t.Context(), w)
+				if endpoint.CodeOf(err) != want || (w.Writes(0) == 0) != (want != "") {
+					t.Errorf("%s, %v: got %v after %d writes, want code %q", caller, form, err, w.Writes(0), want)
+				}
+			})
+		}
 	}
+}
+
+func TestFleetSharesAnUnexplainedRoleCheck(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var checks atomic.Int32
+		w := errorForm{500, `{}`}.respondTo(t, func(r *http.Request) bool { return isRoleCheck(r) && checks.Add(1) > 0 })
+		specs := slices.Repeat([]endpoint.Spec{w.Spec}, 40)
+		for i := range specs {
+			specs[i].EndpointID.Name += strconv.Itoa(i)
+		}
+		for result := range w.Client.ConnectAll(t.Context(), specs, nil) {
+			fixture.Check(t, result.Err)
+		}
+		if n := checks.Load(); n > 4 {
+			t.Errorf("%d validations for %d endpoints, want at most 4", n, len(specs))
+		}
+	})
 }
 
 func TestServiceOfANewClusterIsNotFoundAtFirst(t *testing.T) {

@@ -107,6 +107,9 @@ remains because it was skipped or because you passed --dry-run.`,
 			return err
 		},
 		Run: func(ctx context.Context, s *session.Session, _ []string) (*output.Document, error) {
+			if deletion.on && !deletion.dryRun {
+				ctx = pipeline.WillChange(ctx)
+			}
 			if !all {
 				clusters = orDefault(clusters, s.Defaults.Cluster)
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 func Connect(a *base.App) *cobra.Command {
@@ -53,6 +54,9 @@ apply your tags instead, pass --update-tags.`,
 		Completions: base.EndpointNames(&n, &w),
 		CheckArgs:   n.CheckNew(&w),
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
+			if !dryRun {
+				ctx = pipeline.WillChange(ctx)
+			}
 			spec, err := selection.FindOrNew(ctx, s, n, w, args[0])
 			if err != nil {
 				return nil, err

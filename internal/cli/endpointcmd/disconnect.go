@@ -83,6 +83,9 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 		CheckArgs:   o.names.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
 			o.endpoint = args[0]
+			if !o.dryRun {
+				ctx = pipeline.WillChange(ctx)
+			}
 			return o.run(ctx, a, s)
 		},
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // command is one run of the fleet command.
@@ -24,6 +25,9 @@ type command struct {
 }
 
 func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetdoc.File, o options) (_ *output.Document, err error) {
+	if !o.dryRun {
+		ctx = pipeline.WillChange(ctx)
+	}
 	c := &command{options: o, app: a, session: s, name: file.Name, shown: map[string]bool{}}
 	c.Defaults = s.Defaults
 	c.Organization = s.Organization()

@@ -11,6 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // Progress receives what a run does, on the goroutine of [Run.Apply]. Every field may be nil.
@@ -55,7 +56,7 @@ func (p Progress) done(ctx context.Context, item Item) {
 // Apply connects the entries, and then deletes the planned endpoints. It returns the result of each. An error
 // means that nothing was changed. Call it only once.
 func (r *Run) Apply(ctx context.Context, progress Progress) (entries, deletions []Item, err error) {
-	ctx = clientext.WatchPauses(ctx, r.client)
+	ctx = clientext.WatchPauses(pipeline.WillChange(ctx), r.client)
 	if err := r.CheckLimit(); err != nil {
 		return nil, nil, err
 	}

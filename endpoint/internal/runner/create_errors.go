@@ -1,0 +1,83 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// explainCreation adds what only the run knows to Azure's error for a creation.
+func (r *Run) explainCreation(ctx context.Context, err error) error {
+	var response *azcore.ResponseError
+	var azure *failure.Error
+	if !errors.As(err, &azure) || !errors.As(err, &response) {
+		return err
+	}
+	explained := *azure
+	switch {
+	case r.contradictsReads(ctx, err, response.ErrorCode):
+		explained.Found += "; Azure has shown the subnet and its resource group to an earlier read"
+		explained.Remedy = "check that they have not been deleted since" + failure.MayBeNew
+		return failure.AlsoMatching(&explained, errs.ErrStaleReference)
+	case response.ErrorCode == "InvalidResourceReference":
+		region := r.service.Snapshot().Region
+		explained.Remedy = "use an existing subnet of a virtual network in " + region + ", the cluster's region" + remedyPeering + failure.MayBeNew
+		if len(r.spec.ApplicationSecurityGroupIDs) > 0 {
+			explained.Remedy = "check that each application security group exists in " + region + ", and " + explained.Remedy
+		}
+	case errs.NameTaken(err):
+		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"
+		explained.Remedy = "wait, then try again, or use another name"
+	case r.spec.PrivateIPAddress != "" && !hasOtherCause(err):
+		failure.Advise(&explained, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(azure.Remedy, azure.Advice), errs.RemedyStaticAddress}))
+	}
+	return &explained
+}
+
+// contradictsReads reports whether Azure rejected a creation for a missing reference, although it has shown
+// everything that the error can be about. Such a resource is new, and has not reached every replica (reported).
+func (r *Run) contradictsReads(ctx context.Context, err error, code string) bool {
+	switch {
+	case !r.state.SubnetShown:
+		return false
+	case code == "ResourceGroupNotFound" && !strings.EqualFold(r.spec.EndpointID.ResourceGroupName, r.spec.SubnetID.ResourceGroupName):
+		return false // the run has not read the endpoint's group, whose name may be mistyped
+	case code == "InvalidResourceReference", errors.Is(err, failure.ErrNotFound):
+		return r.securityGroupsShown(ctx)
+	}
+	return false
+}
+
+// securityGroupKey is the cache key of the region of an application security group.
+type securityGroupKey string
+
+// securityGroupsShown reports whether each application security group of the spec is in the cluster's region.
+// Azure uses the same error code for a mistyped group as for a missing subnet. After a transient failure to
+// read a group, the next attempt decides.
+func (r *Run) securityGroupsShown(ctx context.Context) bool {
+	for _, id := range r.spec.ApplicationSecurityGroupIDs {
+		location, err := remote.Cached(r.source.Reads(), securityGroupKey(id), func() (string, error) {
+			return r.client.azure.GetApplicationSecurityGroupLocation(ctx, id, nil)
+		})
+		if !errors.Is(err, failure.ErrTemporary) && location != r.service.Snapshot().Region {
+			return false
+		}
+	}
+	return true
+}
+
+// hasOtherCause reports whether the error for a creation shows that support for static IP addresses is not the problem.
+func hasOtherCause(err error) bool {
+	causes := []error{
+		failure.ErrAuthentication, failure.ErrRateLimited, failure.ErrNotFound, failure.ErrLocked,
+		failure.CodePermissionDenied, failure.CodeAddressInUse, failure.CodeSubnetFull, failure.CodeOperationInProgress,
+	}
+	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
+}

@@ -1,0 +1,5 @@
+package failure
+
+// MayBeNew follows the remedy for a missing Azure resource. Azure's replicas can deny a resource that was
+// just created (reported).
+const MayBeNew = ". A new resource can take a few minutes to appear in Azure, so if it was just created, wait and try again"
