@@ -17,6 +17,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -120,6 +121,10 @@ func (i interruption) run(t *testing.T, state simulator.EndpointState, call oper
 
 func TestEveryCallReportsAnEndedContext(t *testing.T) {
 	t.Parallel()
+	requests := int64(2) // at which the fault begins
+	if testsize.Full() {
+		requests = 12
+	}
 	outage := simulator.Fault{Status: http.StatusServiceUnavailable, Times: -1}
 	pause := simulator.Fault{Status: http.StatusTooManyRequests, RetryAfter: 50 * time.Second, Times: -1}
 	silence := simulator.Fault{Kind: simulator.FaultKindDelayReply, Delay: -1, Times: -1}
@@ -137,7 +142,7 @@ func TestEveryCallReportsAnEndedContext(t *testing.T) {
 					if _, err := test.run(t, state, call, 0); err != nil && state == "" {
 						continue // the call needs an endpoint that exists or has been accepted
 					}
-					for at := int64(1); at <= 12; at++ {
+					for at := int64(1); at <= requests; at++ {
 						reached, err := test.run(t, state, call, at)
 						if !reached {
 							break
