@@ -25,7 +25,9 @@ func TestEmptySelectingFlagUsesTheDefaultUnlessTheCommandCanDelete(t *testing.T)
 		{line: "inspect connected"}, {line: "verify forgotten"}, {line: "connection-string connected"},
 		{line: "connect connected"}, {line: "plan connected --max-replacements 1"}, {line: "disconnect connected --dry-run"},
 		{line: "fleet -f -", in: file}, {line: "fleet -f - --prune --dry-run", in: file},
+		{line: "accept forgotten"}, {line: "reject forgotten --dry-run"},
 		{line: "disconnect connected --yes", deletes: true},
+		{line: "reject forgotten --yes", deletes: true},
 		{line: "connect connected --max-replacements 1", deletes: true},
 		{line: "config unset subnet", deletes: true},
 		{line: "fleet -f - --prune --yes", in: file, deletes: true},
@@ -92,6 +94,7 @@ func TestEmptyOptionalValuesAreIgnored(t *testing.T) {
 		"plan orders":       {"--ip", "--nic", "--message"},
 		"inspect connected": {"--ip", "--nic", "--since"},
 		"verify forgotten":  {"--ip"},
+		"accept forgotten":  {"--ip"},
 		"connection-string connected --format jdbc": {"--user", "--database", "--trust-store"},
 	} {
 		args := append(strings.Fields(line), "--simulator", "-q")

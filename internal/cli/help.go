@@ -109,7 +109,7 @@ func flagTable(title string, flags *pflag.FlagSet) helpTable {
 // helpText returns the help of a command. Examples are not wrapped, so that they can be copied.
 func helpText(c *cobra.Command, width int) string {
 	page := helpOf(c)
-	sections := []string{flowed(page.summary, width), output.Wrapped("Usage: "+page.usage, width, 2)}
+	sections := []string{flowed(page.summary, width), output.Wrapped("Usage: "+page.usage, width, 2), page.commands.text(width)}
 	if page.examples != "" {
 		lines := []string{"Examples:"}
 		for line := range strings.SplitSeq(page.examples, "\n") {
@@ -120,7 +120,7 @@ func helpText(c *cobra.Command, width int) string {
 		}
 		sections = append(sections, strings.Join(lines, "\n"))
 	}
-	sections = append(sections, page.commands.text(width), flowed(page.details, width))
+	sections = append(sections, flowed(page.details, width))
 	if strings.Contains(c.Use, "ENDPOINT") {
 		sections = append(sections, flowed(endpointHelp, width))
 	}

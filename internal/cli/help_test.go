@@ -29,7 +29,9 @@ func TestRealExamples(t *testing.T) {
 				subscription := simulator.New(&simulator.Options{Seed: 1}).Account().SubscriptionID
 				subnet := "/subscriptions/" + subscription + "/resourceGroups/network/providers/Microsoft.Network/virtualNetworks/vnet/subnets/default"
 				state := "--simulator=" + filepath.Join(t.TempDir(), "state.json")
-				if line[0] != "connect" && line[0] != "fleet" {
+				if line[0] == "reject" {
+					line[1] = "forgotten" // a connected endpoint cannot be rejected
+				} else if line[0] != "connect" && line[0] != "fleet" {
 					if r := call(t.Context(), nil, "", "connect", "orders", state); r.code != exit.Done {
 						t.Fatalf("%+v", r)
 					}

@@ -47,8 +47,9 @@ tables are shortened to fit. Piped output always has full resource IDs.`,
 	}
 	a.AddGlobalFlags(root)
 	root.AddCommand(
-		endpointcmd.Service(a), endpointcmd.Plan(a), endpointcmd.Connect(a), endpointcmd.Verify(a), statuscmd.Status(a), endpointcmd.Inspect(a),
-		statuscmd.ConnectionString(a), endpointcmd.Disconnect(a), auditcmd.Audit(a), fleetcmd.Fleet(a), fleetcmd.Export(a), statuscmd.Clusters(a), configCommand(a), versionCommand(a),
+		endpointcmd.Service(a), endpointcmd.Plan(a), endpointcmd.Connect(a), endpointcmd.Verify(a), endpointcmd.Accept(a), endpointcmd.Reject(a),
+		statuscmd.Status(a), endpointcmd.Inspect(a), statuscmd.ConnectionString(a), endpointcmd.Disconnect(a),
+		auditcmd.Audit(a), fleetcmd.Fleet(a), fleetcmd.Export(a), statuscmd.Clusters(a), configCommand(a), versionCommand(a),
 	)
 	amendBuiltIn(root)
 	refuseUnknown(root)

@@ -34,7 +34,7 @@ func TestWords(t *testing.T) {
 	named := map[endpoint.Term]bool{endpoint.TermRefresh: true}
 	for _, c := range everyCommand(root) {
 		for term, word := range base.WordsOf(c) {
-			if named[term] = true; !slices.Contains(endpoint.PossibleTermValues(), term) && base.FleetWords()[term] == "" {
+			if named[term] = true; !slices.Contains(endpoint.PossibleTermValues(), term) && base.FleetWords()[term] == "" && term != problem.TermNoAzure {
 				t.Errorf("there is no term %s", term)
 			}
 			of := c

@@ -99,12 +99,7 @@ func (a *App) cloudConfig(ctx context.Context) (*endpointenv.Config, error) {
 		}
 		typed[EnvPrivateKey], typed[EnvPrivateKeyFile] = key, ""
 	}
-	return endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: a.observed(azcore.ClientOptions{Transport: a.Transport}), Getenv: func(name string) string {
-		if value, ok := typed[name]; ok {
-			return value
-		}
-		return a.Getenv(name)
-	}})
+	return a.loadConfig(typed)
 }
 
 // parts are what a session is made of; the real clouds and the simulated ones
@@ -144,8 +139,12 @@ func (a *App) connectTo(p parts) (*session.Session, error) {
 	s.Progress = progress.New(a.Log, p.now, progress.Options{Quiet: a.Quiet, Live: a.live, NoColor: a.Getenv(EnvNoColor) != ""})
 	s.Warn = a.Warn
 	s.SubnetOrigin = a.subnetOrigin()
+	s.NoAzure, s.FailFast = a.NoAzure, a.failFast
+	if a.NoAzure {
+		a.Note("Azure is not checked (--no-azure). TiDB Cloud alone cannot show that a private endpoint exists, has the right IP address or works.")
+	}
 	a.progress, p.options = s.Progress, a.observed(p.options)
-	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.Progress.Watching(progress.CloudAzure, p.options)}})
+	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.Progress.Watching(progress.CloudAzure, a.azureOptions(p.options))}})
 	if err != nil {
 		return nil, err
 	}

@@ -147,6 +147,12 @@ func WordsOf(c *cobra.Command) problem.Words {
 	if c.Flags().Lookup("node-group") != nil {
 		w[endpoint.TermNodeGroup] = "--cluster and --node-group"
 	}
+	if f := c.Flags().Lookup(noAzureFlag); f != nil && f.Value.String() == "false" {
+		w[problem.TermNoAzure] = "--" + noAzureFlag
+		if c.Flags().Lookup("ip") != nil {
+			w[problem.TermNoAzure] += " and --ip"
+		}
+	}
 	for term, setting := range map[endpoint.Term]struct{ flag, key string }{
 		endpoint.TermSubnet: {"subnet", "subnet"}, endpoint.TermPrivateIPAddress: {"ip", "ip"}, endpoint.TermMaxReplacements: {"max-replacements", "maxReplacements"},
 	} {

@@ -30,7 +30,8 @@ type observer struct{ app *App }
 // Do implements [policy.Policy].
 func (o observer) Do(req *policy.Request) (*http.Response, error) {
 	a, raw, start := o.app, req.Raw(), time.Now()
-	if raw.Method != http.MethodGet && progress.CloudOf(raw) != "" {
+	reads := raw.Method == http.MethodGet || raw.URL.Query().Has("validateOnly")
+	if !reads && progress.CloudOf(raw) != "" {
 		a.guard.beginChange()
 	}
 	if progress.CloudOf(raw) == progress.CloudTiDB {

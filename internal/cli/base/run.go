@@ -47,6 +47,7 @@ type App struct {
 	timeout   time.Duration
 	Quiet     bool
 	Wide      bool
+	NoAzure   bool
 	debug     bool
 	failFast  bool
 	profile   string

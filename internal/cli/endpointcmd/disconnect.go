@@ -159,9 +159,8 @@ func (o disconnectOptions) find(ctx context.Context, s *session.Session) (select
 	case found.Selected(), o.mustExist:
 		return found, nil
 	}
-	s.Progress.Print("confirm", "no "+missing+" found; searching again in 2 minutes to rule out stale reads")
-	if err := pipeline.Sleep(ctx, s.Real(session.ConfirmAfter)); err != nil {
-		return found, fmt.Errorf("repeat the search for an endpoint named %q: %w", o.endpoint, err)
+	if err := pauseForStaleReads(ctx, s, missing, o.endpoint); err != nil {
+		return found, err
 	}
 	return selection.FindDeletion(ctx, s, o.names, o.properties, o.endpoint)
 }

@@ -1,2 +1,2 @@
-// Package endpointcmd contains the commands service, plan, connect, verify, inspect and disconnect.
+// Package endpointcmd contains the commands service, plan, connect, verify, accept, reject, inspect and disconnect.
 package endpointcmd

@@ -2,6 +2,9 @@ package endpointcmd
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net/netip"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -11,46 +14,79 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/registration"
 )
 
+// verifyOptions are the flags that verify and accept share.
+type verifyOptions struct {
+	names locate.Names
+	ip    string
+}
+
+func (o *verifyOptions) register(a *base.App, flags *pflag.FlagSet) {
+	base.NameFlags(&o.names, flags)
+	a.NoAzureFlag(flags)
+	flags.StringVar(&o.ip, "ip", "", "Private IPv4 `address` that the endpoint must have (required with --no-azure)")
+}
+
+// checkIP validates --ip and removes what pasting has added.
+func (o *verifyOptions) checkIP(required bool) error {
+	o.ip = failure.PastedAddress(o.ip)
+	switch ip, _ := netip.ParseAddr(o.ip); { // an invalid address is not IPv4
+	case o.ip == "" && required:
+		return errors.New("--no-azure requires --ip; ask the endpoint's owner for its private IP address")
+	case o.ip != "" && (!ip.Is4() || !ip.IsGlobalUnicast()):
+		return fmt.Errorf("invalid --ip %q: use the endpoint's private IPv4 address, such as 10.0.0.4", o.ip)
+	}
+	return nil
+}
+
+// Verify returns the verify command.
 func Verify(a *base.App) *cobra.Command {
-	var n locate.Names
-	var ip string
+	var o verifyOptions
 	return a.NewCommand(base.Command{
 		Use: "verify ENDPOINT", Short: "Check that TiDB Cloud can accept an endpoint", Args: base.EndpointArgs(1, 1),
 		Long: `Check that TiDB Cloud can accept an existing private endpoint, without changing anything.
 
 This is the equivalent of Verify Endpoint in the TiDB Cloud console. The exit code is 3 if a check
-fails.`,
+fails. With --no-azure, the checks that need Azure are skipped.`,
 		Examples: []string{
 			"# Check an endpoint that you created with another tool", `verify orders --cluster prod --resource-group network --subscription "$SUBSCRIPTION_ID"`,
 			"# Try it on the simulator, without an account", "verify forgotten --simulator",
 			"# See a failed check on the simulator", "verify forgotten --simulator --ip 10.0.0.99",
 		},
-		Flags: func(flags *pflag.FlagSet) {
-			base.NameFlags(&n, flags)
-			flags.StringVar(&ip, "ip", "", "Private IPv4 `address` to verify (default: the endpoint's address)")
+		Flags: func(flags *pflag.FlagSet) { o.register(a, flags) },
+		Check: func() error {
+			if !a.NoAzure {
+				return nil // an invalid IP address fails a check
+			}
+			return o.checkIP(true)
 		},
-		Cluster:     &n,
-		Completions: base.EndpointNames(&n, &locate.Properties{}),
-		CheckArgs:   n.CheckExisting,
+		Cluster:     &o.names,
+		Completions: base.EndpointNames(&o.names, &locate.Properties{}),
+		CheckArgs:   o.names.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
-			report, err := verifyEndpoint(ctx, s, n, args[0], ip)
+			report, err := o.verify(ctx, s, args[0])
+			if err == nil && report.OK() && report.Endpoint.Connection.Status.Acceptable() {
+				a.Suggestion = o.suggestAccept(a, report)
+			}
 			return checked(s, report, err)
 		},
 	})
 }
 
-func verifyEndpoint(ctx context.Context, s *session.Session, n locate.Names, text, ip string) (*endpoint.Report, error) {
-	if ip == "" {
-		e, err := selection.Existing(ctx, s, n, text)
+func (o verifyOptions) verify(ctx context.Context, s *session.Session, text string) (*endpoint.Report, error) {
+	if o.ip == "" {
+		e, err := selection.Existing(ctx, s, o.names, text)
 		if err != nil {
 			return nil, err
 		}
 		return e.Endpoint.Verify(ctx, nil)
 	}
-	spec, err := selection.Find(ctx, s, n, locate.Properties{}, text)
+	spec, err := selection.Find(ctx, s, o.names, locate.Properties{}, text)
 	if err != nil {
 		return nil, err
 	}
@@ -58,5 +94,22 @@ func verifyEndpoint(ctx context.Context, s *session.Session, n locate.Names, tex
 	if err != nil {
 		return nil, err
 	}
-	return service.Verify(ctx, spec.EndpointID.String(), ip, nil)
+	report, err := service.Verify(ctx, spec.EndpointID.String(), o.ip, nil)
+	if err == nil && s.NoAzure {
+		registration.CompleteReport(report, o.ip)
+	}
+	return report, err
+}
+
+// suggestAccept returns the command that accepts the endpoint of a report.
+func (o verifyOptions) suggestAccept(a *base.App, report *endpoint.Report) base.Suggestion {
+	group := report.Service.NodeGroup
+	line := []string{"accept", report.ResourceID, "--cluster", group.Cluster, "--node-group", group.ID}
+	if o.ip != "" {
+		line = append(line, "--ip", failure.PastedAddress(o.ip))
+	}
+	if a.NoAzure {
+		line = append(line, "--no-azure")
+	}
+	return base.Suggestion{Purpose: "To accept the endpoint", Command: problem.CommandLine(append(line, a.RepeatedFlags()...))}
 }

@@ -20,6 +20,9 @@ type Session struct {
 	Progress *progress.Display
 	Words    problem.Words // of the command
 	Defaults locate.Defaults
+	// NoAzure means that every request to Azure fails with failure.AzureSkipped instead of being sent.
+	NoAzure  bool
+	FailFast bool
 	// SubnetOrigin is where Defaults.Subnet comes from, for messages.
 	SubnetOrigin string
 	// NamedElsewhere contains the IDs of the clusters that a name has selected outside the default project.

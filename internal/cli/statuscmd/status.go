@@ -36,7 +36,8 @@ YAML output, "state" is the result of these checks, and "reason" explains any st
 Active. The "status" field is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
-Active. The exit code is 1 if none of the endpoints can be read.`,
+Active. The exit code is 1 if none of the endpoints can be read. With --no-azure, the state is also
+Unknown instead of Active, but the command succeeds.`,
 		SuggestFor: []string{"list", "ls", "get", "show", "describe"},
 		Examples: []string{
 			"# List the endpoints of the cluster named prod", "status --cluster prod",
@@ -47,6 +48,7 @@ Active. The exit code is 1 if none of the endpoints can be read.`,
 		},
 		Flags: func(flags *pflag.FlagSet) {
 			base.NameFlags(&n, flags)
+			a.NoAzureFlag(flags)
 			flags.BoolVarP(&all, "all-clusters", "A", false, "List the endpoints of all clusters on Azure")
 			flags.BoolVar(&broken, "broken", false, "List only the endpoints whose state is not Active, in all node groups unless one is selected")
 			flags.BoolVar(&wait, "wait", false, "Wait until ENDPOINT is Active, which takes about 5 minutes after TiDB Cloud accepts the endpoint")
@@ -101,6 +103,9 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	if err != nil {
 		return nil, err
 	}
+	if s.NoAzure {
+		return showWithoutAzure(ctx, s, found, wait)
+	}
 	if wait {
 		err = found.Endpoint.WaitUntilActive(ctx, nil)
 	}
@@ -112,6 +117,20 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(e.Connection)...)
 	if reason := views.ReasonAt(service, e); wait && err == nil && reason != "" {
 		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
+	}
+	return d, err
+}
+
+// showWithoutAzure returns TiDB Cloud's view of one endpoint.
+func showWithoutAzure(ctx context.Context, s *session.Session, found endpoint.Listed, wait bool) (_ *output.Document, err error) {
+	service, e := found.Service, found.Endpoint.Snapshot()
+	if wait {
+		e.Connection, err = s.Registration(service, e).WaitUntilActive(ctx, e.Connection)
+	}
+	d := views.EndpointDocument(service, e)
+	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
+	if wait && err == nil && views.Paused(service.ClusterState) {
+		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: the cluster is "+string(service.ClusterState)))
 	}
 	return d, err
 }

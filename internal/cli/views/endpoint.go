@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // Endpoint is a private endpoint as programs get it. Status is TiDB Cloud's, ""
@@ -43,12 +44,16 @@ func NewEndpoint(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) 
 
 func EndpointDocument(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) *output.Document {
 	view := NewEndpoint(service, e)
+	inAzure := cmp.Or(string(e.ProvisioningState), "not there")
+	if e.ReadError == failure.AzureSkipped {
+		inAzure, view.PrivateIPAddress = "not checked", e.Connection.PrivateIPAddress
+	}
 	rows := [][]string{
 		{"endpoint", e.ID.String()},
 		{"status", view.State},
-		{"in Azure", cmp.Or(string(e.ProvisioningState), "not there")},
+		{"in Azure", inAzure},
 		{"connection", string(e.ConnectionStatus)},
-		{"address", e.PrivateIPAddress},
+		{"address", view.PrivateIPAddress},
 		{"host", HostAndPort(e.Connection)},
 	}
 	if status := e.Connection.Status; status == endpoint.StatusActive && view.State != status.String() {

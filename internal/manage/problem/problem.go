@@ -45,6 +45,9 @@ func (w Words) Problem(err error) problem {
 		text = strings.Replace(text, fault.Error(), fault.Problem(), 1)
 		remedy = failure.Plain(fault.RemedyIn(w))
 	}
+	if fault != nil && fault.Origin == endpoint.OriginAzure && unreadable(fault.Code()) {
+		remedy = w.OrWithoutAzure(remedy)
+	}
 	return problem{WithoutGoNames(rules.ReplaceAllString(text, " ")), remedy}
 }
 

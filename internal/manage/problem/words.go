@@ -17,6 +17,9 @@ func (w Words) Report(r endpoint.Report) endpoint.Report {
 	for i, check := range r.Checks {
 		r.Checks[i].Remedy = check.RemedyIn(w)
 		r.Checks[i].Found = WithoutGoNames(check.Found)
+		if check.Name == endpoint.CheckNameProvisioned && unreadable(check.Code) {
+			r.Checks[i].Remedy = w.OrWithoutAzure(r.Checks[i].Remedy)
+		}
 	}
 	return r
 }

@@ -1,0 +1,165 @@
+package endpointcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+)
+
+type acceptOptions struct {
+	verifyOptions
+	dryRun bool
+}
+
+// Accept returns the accept command.
+func Accept(a *base.App) *cobra.Command {
+	var o acceptOptions
+	return a.NewCommand(base.Command{
+		Use: "accept ENDPOINT", Short: "Accept an existing private endpoint in TiDB Cloud", Args: base.EndpointArgs(1, 1),
+		Long: `Verify an existing private endpoint, accept it in TiDB Cloud, and wait until it is Active.
+
+This is the equivalent of Accept Endpoint in the TiDB Cloud console, and takes about 5 minutes. The
+command never creates a private endpoint and never deletes anything. If a check of "verify" fails,
+the command changes nothing and exits with code 1. It is idempotent, so you can run it again after
+an interruption.
+
+If you have no access to the endpoint in Azure, pass --no-azure and --ip. The IP address cannot be
+checked then, and the host name does not reach the cluster if the address is wrong.`,
+		SuggestFor: []string{"approve", "register", "adopt"},
+		Examples: []string{
+			"# Accept an endpoint that you created with another tool", `accept orders --cluster prod --resource-group network --subscription "$SUBSCRIPTION_ID"`,
+			"# Try it on the simulator, without an account", "accept forgotten --simulator",
+			"# Accept a simulated endpoint with only the API key", "accept forgotten --simulator --no-azure --ip 10.0.0.5",
+		},
+		Flags: func(flags *pflag.FlagSet) {
+			o.register(a, flags)
+			flags.BoolVar(&o.dryRun, "dry-run", false, "Verify the endpoint and show the remaining steps without taking them (exit code 3 if there are any)")
+		},
+		Check:       func() error { return o.checkIP(a.NoAzure) },
+		Cluster:     &o.names,
+		Completions: base.EndpointNames(&o.names, &locate.Properties{}),
+		CheckArgs:   o.names.CheckExisting,
+		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
+			if s.NoAzure {
+				return o.runWithoutAzure(ctx, s, args[0])
+			}
+			return o.run(ctx, a, s, args[0])
+		},
+	})
+}
+
+func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
+	found, err := selection.Existing(ctx, s, o.names, text)
+	if selection.Missing(found, err) && !o.dryRun && !s.FailFast {
+		if err = pauseForStaleReads(ctx, s, "endpoint", text); err == nil {
+			found, err = selection.Existing(ctx, s, o.names, text)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	ep := found.Endpoint
+	report, err := ep.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: o.ip})
+	if err != nil {
+		return nil, err
+	}
+	if err := failedChecks(s, report); err != nil {
+		return nil, err
+	}
+	if o.dryRun {
+		return o.plan(ctx, s, report)
+	}
+	if err := ep.Accept(ctx, nil); err != nil {
+		return nil, err
+	}
+	if err := ep.WaitUntilActive(ctx, nil); err != nil {
+		return nil, err
+	}
+	service := s.ConnectedService(ctx, found.Service.NodeGroup, ep.Snapshot())
+	d := views.EndpointDocument(service, ep.Snapshot())
+	if d.Warnings = views.OutageWarning(service, ep.Snapshot()); d.Warnings == nil {
+		d.Next = opening(ctx, a.Machine, ep)
+	}
+	d.Warnings = append(d.Warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
+	return d, nil
+}
+
+func (o acceptOptions) runWithoutAzure(ctx context.Context, s *session.Session, text string) (*output.Document, error) {
+	report, err := o.verify(ctx, s, text)
+	if err != nil {
+		return nil, err
+	}
+	if err := failedChecks(s, report); err != nil {
+		return nil, err
+	}
+	s.Warn(fmt.Sprintf("the IP address %s cannot be checked without Azure. If it is wrong, the host name leads nowhere, and the endpoint must be re-created", o.ip))
+	if o.dryRun {
+		return o.plan(ctx, s, report)
+	}
+	e := report.Endpoint
+	if e.Connection, err = s.Registration(report.Service, e).Accept(ctx, o.ip); err != nil {
+		return nil, err
+	}
+	service := s.ConnectedService(ctx, report.Service.NodeGroup, e)
+	d := views.EndpointDocument(service, e)
+	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
+	d.Next = "To find out whether the connection works, ask the endpoint's owner to run the inspect command.\n"
+	return d, nil
+}
+
+// plan returns the steps that remain for a verified endpoint.
+func (o acceptOptions) plan(ctx context.Context, s *session.Session, report *endpoint.Report) (*output.Document, error) {
+	p := endpoint.Plan{Service: report.Service, Endpoint: report.Endpoint}
+	switch status := p.Endpoint.Connection.Status; {
+	case status.Acceptable():
+		p.Actions = []endpoint.Action{endpoint.ActionAccept, endpoint.ActionWaitUntilActive}
+	case status != endpoint.StatusActive:
+		p.Actions = []endpoint.Action{endpoint.ActionWaitUntilActive}
+	default:
+		p.Warnings = views.PausedWarning(p.Service)
+	}
+	target := TargetOf(ctx, s, endpoint.Spec{EndpointID: p.Endpoint.ID}, p)
+	target.PrivateIPAddress = cmp.Or(o.ip, target.PrivateIPAddress)
+	return planDocument(p, target)
+}
+
+// failedChecks returns an error for each failed check of a report, with that check's code and remedy.
+func failedChecks(s *session.Session, report *endpoint.Report) error {
+	var failed []error
+	for _, check := range s.Words.Report(*report).Checks {
+		repeatsEarlierCheck := check.ResponseCode != "" && len(failed) > 0
+		if check.Outcome != endpoint.OutcomeFailed || repeatsEarlierCheck {
+			continue
+		}
+		code := check.Code
+		if code == endpoint.CodeInvalidArgument {
+			code = endpoint.CodeNotVerified // TiDB Cloud has rejected the endpoint, which is not a usage error
+		}
+		failed = append(failed, &endpoint.Error{
+			Op: "verify endpoint", Resource: report.ResourceID, Found: fmt.Sprintf("the %s check failed: %s", check.Name, check.Found), Remedy: check.Remedy, Err: code,
+		})
+	}
+	return errors.Join(failed...)
+}
+
+// pauseForStaleReads waits before a search for name is repeated. missing is what the search did not find.
+func pauseForStaleReads(ctx context.Context, s *session.Session, missing, name string) error {
+	s.Progress.Print("confirm", "no "+missing+" found; searching again in 2 minutes to rule out stale reads")
+	if err := pipeline.Sleep(ctx, s.Real(session.ConfirmAfter)); err != nil {
+		return fmt.Errorf("repeat the search for an endpoint named %q: %w", name, err)
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package endpointcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// rejectView is the JSON and YAML output of the reject command.
+type rejectView struct {
+	ID      string `json:"id"`
+	Deleted bool   `json:"deleted"` // by this run
+}
+
+type rejectOptions struct {
+	names       locate.Names
+	dryRun, yes bool
+}
+
+// Reject returns the reject command.
+func Reject(a *base.App) *cobra.Command {
+	var o rejectOptions
+	return a.NewCommand(base.Command{
+		Use: "reject ENDPOINT", Short: "Delete a Discovered or Failed registration in TiDB Cloud", Args: base.EndpointArgs(1, 1),
+		Long: `Delete an endpoint's Discovered or Failed registration in TiDB Cloud, to decline a request or to
+cancel an unfinished setup. The command changes nothing in Azure. The private endpoint remains, and
+its owner must delete it.
+
+The command fails if the endpoint is Pending or Active. To delete such an endpoint, use "disconnect".
+To rule out stale reads, the command checks the status for 2 minutes before it deletes the
+registration. It succeeds if there is nothing to delete, so you can run it again after an
+interruption.
+
+You are prompted for confirmation. In scripts, pass --yes.`,
+		SuggestFor: []string{"decline", "deny", "unregister"},
+		Examples: []string{
+			"# Decline another team's endpoint, without an Azure login or a prompt", "reject orders --cluster prod --no-azure --yes",
+			"# Preview a rejection on the simulator, without an account", "reject forgotten --simulator --dry-run",
+			"# Reject a simulated endpoint", "reject forgotten --simulator --yes",
+		},
+		Flags: func(flags *pflag.FlagSet) {
+			base.NameFlags(&o.names, flags)
+			a.NoAzureFlag(flags)
+			flags.BoolVar(&o.dryRun, "dry-run", false, "Show what would be deleted without deleting it (exit code 3 if there is anything to delete)")
+			flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")
+		},
+		Check: func() error {
+			if !o.dryRun && !o.yes && !a.Interactive {
+				return errors.New("cannot prompt for confirmation: not a terminal; pass --yes to delete the registration, or --dry-run to preview the deletion")
+			}
+			return nil
+		},
+		Deletes:     func() bool { return !o.dryRun },
+		Cluster:     &o.names,
+		Completions: base.EndpointNames(&o.names, &locate.Properties{}),
+		CheckArgs:   o.names.CheckExisting,
+		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
+			return o.run(ctx, a, s, args[0])
+		},
+	})
+}
+
+func (o rejectOptions) run(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
+	found, err := o.find(ctx, s, text)
+	if err != nil {
+		return nil, err
+	}
+	e := found.Endpoint.Snapshot()
+	plan, registration := endpoint.Plan{Service: found.Service, Endpoint: e}, s.Registration(found.Service, e)
+	if err := registration.CheckRejectable(e.Connection); err != nil {
+		return nil, err
+	}
+	switch e.Connection.Status {
+	case endpoint.StatusNotRegistered:
+		return o.nothingToReject(plan, text)
+	case endpoint.StatusDeleting:
+		plan.Actions = []endpoint.Action{endpoint.ActionWaitForUnregistration}
+	default:
+		plan.Actions = []endpoint.Action{endpoint.ActionUnregister, endpoint.ActionWaitForUnregistration}
+	}
+	switch {
+	case o.dryRun:
+		return planDocument(plan, TargetOf(ctx, s, found.Endpoint.Spec(), plan))
+	case !o.yes && plan.Changes():
+		if err := confirm(ctx, a, s, plan, TargetOf(ctx, s, found.Endpoint.Spec(), plan), "Reject it?"); err != nil {
+			return nil, err
+		}
+	}
+	deleted, err := registration.Reject(ctx, e.Connection)
+	if err != nil {
+		return nil, err
+	}
+	d := rejectDocument(rejectView{e.ID.String(), deleted}, "rejected", e.ID.String())
+	d.Next = "Nothing was changed in Azure. The endpoint's owner must delete the private endpoint.\n"
+	return d, nil
+}
+
+// find selects the endpoint. It repeats a search that finds no registration, because a stale read can hide it.
+func (o rejectOptions) find(ctx context.Context, s *session.Session, text string) (endpoint.Listed, error) {
+	found, err := selection.FindRejection(ctx, s, o.names, text)
+	if err != nil || o.dryRun || found.Endpoint.Status() != endpoint.StatusNotRegistered {
+		return found, err
+	}
+	if err := pauseForStaleReads(ctx, s, "registration", text); err != nil {
+		return found, err
+	}
+	return selection.FindRejection(ctx, s, o.names, text)
+}
+
+// nothingToReject returns the result for an endpoint that TiDB Cloud does not list. That is an error if Azure
+// shows a connection that works or can still be accepted.
+func (o rejectOptions) nothingToReject(plan endpoint.Plan, text string) (*output.Document, error) {
+	e := plan.Endpoint
+	if status := e.ConnectionStatus; status == privatelink.ConnectionStatusPending || status == privatelink.ConnectionStatusApproved {
+		err := &endpoint.Error{
+			Op: "reject endpoint", Resource: e.ID.String(), Err: endpoint.CodeNotReady,
+			Found:  fmt.Sprintf("the connection is %s in Azure, but TiDB Cloud does not list the endpoint", status),
+			Remedy: "wait until TiDB Cloud has discovered the endpoint, then try again",
+		}
+		if endpoint.StateOf(plan.Service, e) == endpoint.StateOtherService {
+			err.Found, err.Remedy, err.Err = views.ReasonAt(plan.Service, e), "check --cluster and --node-group", endpoint.CodeMismatch
+		}
+		return nil, err
+	}
+	d := rejectDocument(rejectView{ID: e.ID.String()}, "nothing to reject for", cmp.Or(e.ID.String(), text))
+	if d.Names = nil; o.dryRun {
+		d.Data, d.Cells = views.NewPlan(plan), nil
+	}
+	return d, nil
+}
+
+func rejectDocument(view rejectView, result, subject string) *output.Document {
+	table := func(w io.Writer) { _, _ = fmt.Fprintln(w, result, failure.Plain(subject)) }
+	return &output.Document{Data: view, Table: table, Cells: [][]string{{result, subject}}, Names: []string{view.ID}}
+}

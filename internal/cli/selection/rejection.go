@@ -1,0 +1,45 @@
+package selection
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+)
+
+// FindRejection resolves the argument of reject. An endpoint that is not found is not an error, so that the
+// command can be repeated. The result then has no registration, and its resource ID may be unknown.
+func FindRejection(ctx context.Context, s *session.Session, n locate.Names, text string) (endpoint.Listed, error) {
+	group, err := n.NodeGroupID(s.Defaults)
+	if err != nil {
+		return endpoint.Listed{}, err
+	}
+	var found endpoint.Listed
+	spec, err := Find(ctx, s, n, locate.Properties{}, text)
+	if err == nil {
+		found, err = s.Get(ctx, spec)
+	}
+	switch {
+	case errors.As(err, new(*locate.UnnamedError)):
+		group.ID = s.NodeGroupID(ctx, group)
+		found = endpoint.Listed{Endpoint: endpoint.FromSnapshot(endpoint.EndpointSnapshot{}), Service: endpoint.ServiceSnapshot{NodeGroup: group}}
+	case !Missing(found, err):
+		return found, err
+	case locate.NameAlone(text):
+		if err := registeredElsewhere(ctx, s, spec); err != nil {
+			return found, err
+		}
+	}
+	others, _ := s.InOtherNodeGroups(ctx, found.Service.NodeGroup) // nothing is deleted either way
+	for _, c := range others {
+		if strings.EqualFold(locate.LastSegment(c.EndpointID), failure.Pasted(text)) || strings.EqualFold(c.EndpointID, spec.EndpointID.String()) {
+			return found, problem.Usagef("%s is in another node group of the cluster; add --node-group %s", c.EndpointID, c.TidbNodeGroupID)
+		}
+	}
+	return found, nil
+}
