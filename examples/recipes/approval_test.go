@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 func requestAccess(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, message string) error {
@@ -35,6 +36,39 @@ func review(ctx context.Context, client *endpoint.Client, approve func(message s
 		}
 	}
 	return errors.Join(problems...)
+}
+
+func acceptWithKey(ctx context.Context, tidb *tidbcloud.Client, clusterID, nodeGroupID, endpointID, ip string) error {
+	request := tidbcloud.CreatePrivateEndpointConnectionParameters{EndpointID: endpointID, PrivateIPAddress: ip}
+	if err := tidb.ValidatePrivateEndpointConnection(ctx, clusterID, nodeGroupID, request, nil); err != nil {
+		return err
+	}
+	poller, err := tidb.BeginCreatePrivateEndpointConnection(ctx, clusterID, nodeGroupID, request, nil)
+	if err != nil {
+		return err
+	}
+	_, err = poller.PollUntilDone(ctx, nil)
+	return err
+}
+
+func TestAcceptWithKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, nil)
+		if err := requestAccess(t.Context(), clouds.Client, clouds.Spec, ""); err != nil {
+			t.Fatal(err)
+		}
+		requested, err := clouds.Client.Get(t.Context(), clouds.Spec, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		group, e := requested.Service.NodeGroup, requested.Endpoint.Snapshot()
+		if err := acceptWithKey(t.Context(), clouds.TiDB, group.Cluster, group.ID, e.ID.String(), e.PrivateIPAddress); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil || got.State != endpoint.StateActive {
+			t.Errorf("got %s and %v, want Active", got.State, err)
+		}
+	})
 }
 
 func TestAcceptAndDecline(t *testing.T) {
