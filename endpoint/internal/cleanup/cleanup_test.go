@@ -300,6 +300,19 @@ func TestSkipsAnEndpointThatIsRegisteredElsewhere(t *testing.T) {
 	})
 }
 
+func TestFindingsShareADeletionInAnyLetterCase(t *testing.T) {
+	run(t, "orphaned", orphaned, func(t *testing.T, w *fixture.Clouds) {
+		f := audit(t, w)[0]
+		findings := []endpoint.Finding{f, f}
+		findings[1].EndpointID = strings.ToUpper(f.EndpointID)
+		for _, r := range mustDelete(t, w, findings) {
+			if r.Deleted != (endpoint.Deleted{Registration: true}) {
+				t.Errorf("finding %d: got %+v, want the shared deletion of the registration", r.Index, r.Deleted)
+			}
+		}
+	})
+}
+
 func TestFindingsOfTwoAuditsAreSeparate(t *testing.T) {
 	unregistered := func(t *testing.T, w *fixture.Clouds) { fixture.Check(t, w.Connect(t).Unregister(t.Context(), nil)) }
 	for name, test := range map[string]struct{ prepare, replace setup }{

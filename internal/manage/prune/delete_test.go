@@ -110,39 +110,6 @@ func TestStoppedDeletion(t *testing.T) {
 	}
 }
 
-// The last endpoint is re-created after the first window has been checked. It has the fleet's tags, so only the
-// comparison with the plan protects it.
-func TestRecreationAfterTheFirstWindow(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		c := endpointtest.ForTest(t, nil)
-		f := fixture{t, c, prune.Fleet{Name: "shop", Client: c.Client}}
-		add := func(name string) {
-			tags := map[string]string{ownertag.Fleet: "shop", ownertag.Cluster: c.Spec.NodeGroup.Cluster}
-			_, err := c.Simulator.AddEndpoint(simulator.Endpoint{Name: name, SubnetID: c.Spec.SubnetID.String(), Tags: tags})
-			f.check(err)
-		}
-		for i := range 51 {
-			add(fmt.Sprint("old-", i))
-		}
-		targets := f.plan(f.onlyKept()).Targets
-		last := len(targets) - 1
-		recreate := func(func()) error {
-			f.check(c.Client.Disconnect(t.Context(), targets[last].Spec, nil))
-			add(targets[last].Spec.EndpointID.Name)
-			return nil
-		}
-		for i, err := range f.fleet.Delete(t.Context(), targets, recreate) {
-			if i == last && !errors.Is(err, endpoint.ErrMismatch) || i != last && err != nil {
-				t.Errorf("target %d of %d: got the error %v", i, len(targets), err)
-			}
-		}
-		if left := c.Simulator.Snapshot().PrivateEndpoints; len(left) != 1 {
-			t.Errorf("got %d private endpoints, want the re-created one", len(left))
-		}
-	})
-}
-
 func orNever(d time.Duration) time.Duration {
 	if d == 0 {
 		return 24 * time.Hour

@@ -49,6 +49,60 @@ func TestIdenticalSuccessorIsNotDeleted(t *testing.T) {
 	}
 }
 
+// The last target is re-created after the first window has been checked.
+func TestIdenticalSuccessorInALaterWindow(t *testing.T) {
+	test(t, func(f fixture) {
+		const window = 50
+		for i := range window {
+			f.addTagged(f.spec("old-"+strconv.Itoa(i)), simulator.EndpointStateActive, "shop", f.Spec.NodeGroup.Cluster)
+		}
+		spec := f.spec("pe")
+		spec.CustomNetworkInterfaceName = "pe-nic"
+		f.connect(spec)
+		targets := f.plan(f.onlyKept()).Targets
+		recreate := func(func()) error {
+			f.check(f.Client.Disconnect(f.Context(), spec, nil))
+			f.connect(spec)
+			return nil
+		}
+		for i, err := range f.fleet.Delete(f.Context(), targets, recreate) {
+			if i < window {
+				f.check(err)
+			} else if !errors.Is(err, endpoint.ErrMismatch) {
+				f.Errorf("got %v for the successor, want ErrMismatch", err)
+			}
+		}
+		if left := f.Simulator.Snapshot().PrivateEndpoints; len(left) != 1 {
+			f.Errorf("got %d endpoints, want the successor", len(left))
+		}
+	})
+}
+
+// One check has seen the successor. A later check that misses it must not clear the error.
+func TestStaleReadDoesNotHideASuccessor(t *testing.T) {
+	test(t, func(f fixture) {
+		spec := f.spec("pe")
+		spec.CustomNetworkInterfaceName = "pe-nic"
+		f.connect(spec)
+		targets := f.plan(f.onlyKept()).Targets
+		f.check(f.Client.Disconnect(f.Context(), spec, nil))
+		f.connect(spec)
+		staleCheck := func(checkTargets func()) error {
+			f.check(f.Simulator.InjectFault(simulator.Fault{Path: "privateEndpoints/pe", Status: 404, Code: "ResourceNotFound", Times: -1}))
+			checkTargets()
+			f.Simulator.ClearFaults()
+			return nil
+		}
+		var got error
+		for _, err := range f.fleet.Delete(f.Context(), targets, staleCheck) {
+			got = err
+		}
+		if left := f.Simulator.Snapshot().PrivateEndpoints; !errors.Is(got, endpoint.ErrMismatch) || len(left) != 1 {
+			f.Errorf("got %v and %d endpoints, want ErrMismatch and the successor", got, len(left))
+		}
+	})
+}
+
 func TestRecreationIsJudgedByKnownIdentifiers(t *testing.T) {
 	test(t, func(f fixture) {
 		f.connect(f.Spec)
