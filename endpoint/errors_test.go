@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -162,7 +163,7 @@ func TestSubnetOfAnotherSubscription(t *testing.T) {
 func TestVerifyOfANewEndpointByAlias(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{})
+		w := fixture.New(t, fixture.Options{Durations: simulator.Durations{Discovery: time.Hour}})
 		w.CreateByAlias(t)
 		created, err := w.Azure.GetPrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
 		fixture.Check(t, err)

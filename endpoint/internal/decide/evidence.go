@@ -32,6 +32,11 @@ func (s Situation) addressHidden() bool {
 	return s.ComparesAddress && s.Endpoint.PrivateIPAddress == ""
 }
 
+// lacksAddressToAccept reports whether the endpoint has yet to be accepted, and Azure shows no IP address to accept it with.
+func (s Situation) lacksAddressToAccept() bool {
+	return s.Endpoint.Connection.Status.Acceptable() && s.Endpoint.PrivateIPAddress == ""
+}
+
 // showsRecorded reports whether TiDB Cloud lists the registration that the caller knows.
 func (s Situation) showsRecorded() bool { return s.Endpoint.Connection.ID == s.Recorded }
 

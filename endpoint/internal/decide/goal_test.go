@@ -20,9 +20,10 @@ func TestAwaitingService(t *testing.T) {
 func TestCreatingNeedsTheService(t *testing.T) {
 	t.Parallel()
 	decisions{
-		"creating":       {service(model.ServiceStatusCreating), decision{text: "is Creating; wait"}},
-		"no resource ID": {noServiceID, decision{text: "is Active and has no resource ID"}},
-		"paused":         {paused, decision{text: "resume the cluster"}},
+		"creating":              {all(nowhere, service(model.ServiceStatusCreating)), decision{text: "is Creating; wait"}},
+		"no resource ID":        {all(nowhere, noServiceID), decision{text: "is Active and has no resource ID"}},
+		"paused":                {all(nowhere, paused), decision{text: "resume the cluster"}},
+		"paused, but connected": {paused, decision{action: model.ActionNone}},
 	}.check(t, Creating().Decide)
 }
 
@@ -50,7 +51,9 @@ func TestNeedsPreflight(t *testing.T) {
 		want  bool
 	}{
 		"new":                               {Connecting(), nowhere, true},
-		"without a preflight":               {Creating(), nowhere, false},
+		"without a preflight":               {Accepting(), nowhere, false},
+		"only in Azure":                     {Creating(), nowhere, true},
+		"adopted instead of replaced":       {Creating(), all(replaceable, failed), false},
 		"postponed":                         {postponed, nowhere, false},
 		"connected":                         {Connecting(), all(), false},
 		"about to delete":                   {Connecting(), all(replaceable, failed), true},

@@ -46,7 +46,7 @@ func TestDecisions(t *testing.T) {
 	const file = "testdata/decisions.txt"
 	verbs := []verb{
 		{"Connect", Connecting(), 0}, {"Connect, may replace", Connecting(), 1},
-		{"Accept", Accepting(), 0}, {"WaitUntilActive", Awaiting(), 0}, {"Disconnect", Disconnecting(), 0},
+		{"CreateEndpoint", Creating(), 0}, {"Accept", Accepting(), 0}, {"WaitUntilActive", Awaiting(), 0}, {"Disconnect", Disconnecting(), 0},
 	}
 	var b bytes.Buffer
 	b.WriteString(legend)

@@ -71,6 +71,16 @@ func (p proposal) awaitsHost() bool {
 	return p.goal.needsHost && !p.goal.Plans && !periodic
 }
 
+// awaitsAddress reports whether CreateEndpoint has reached its goal except for the IP address.
+func (p proposal) awaitsAddress() bool {
+	return p.goal.ConfirmsAdoption && p.action == model.ActionNone && p.Endpoint.PrivateIPAddress == "" && !p.AddressDenied
+}
+
+// adoptsBroken reports whether CreateEndpoint would return a broken endpoint that it has not created.
+func (p proposal) adoptsBroken() bool {
+	return p.goal.ConfirmsAdoption && p.action == model.ActionNone && !p.Begun.Create && p.Defect() != model.DefectNone
+}
+
 // deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.
 func (p proposal) deletedEverything() bool {
 	azureDone := p.Begun.Remove || p.goal.RegistrationOnly

@@ -198,6 +198,26 @@ var waitRules = []waitRule{
 		reason: "The endpoint may work for another node group, or somebody else may have reused its name.",
 	},
 
+	// Returning the private endpoint of CreateEndpoint.
+	{
+		name:   "adopt-broken-fast",
+		when:   func(p proposal) bool { return p.adoptsBroken() && p.failFast && p.canFailFast() },
+		wait:   briefWait,
+		reason: "The caller set FailFast, and the next step will report that the endpoint is broken.",
+	},
+	{
+		name:   "adopt-broken",
+		when:   func(p proposal) bool { return p.adoptsBroken() },
+		wait:   fullWait,
+		reason: "The read may show a broken endpoint that has just been deleted, and no later step would create a new one.",
+	},
+	{
+		name:   "no-address",
+		when:   func(p proposal) bool { return p.awaitsAddress() },
+		wait:   fullWait,
+		reason: "The caller needs the IP address, and a stale read may hide the network interface.",
+	},
+
 	// Reporting a connection.
 	{
 		name:   "no-host-name",

@@ -57,6 +57,16 @@ var waitCases = map[string]map[string]struct {
 		"created, then rejected":              {goal: Connecting(), given: all(unregistered, rejected, began(create, accept))},
 		"created, then failed":                {goal: Connecting(), given: all(failed, began(create, accept))},
 	},
+	"adopt-broken-fast 10s": {
+		"rejected": {goal: Creating(), given: rejected, failFast: true},
+	},
+	"adopt-broken 2m0s": {
+		"rejected":                    {goal: Creating(), given: rejected},
+		"just deleted, with FailFast": {goal: Creating(), given: all(rejected, justDeleted), failFast: true},
+	},
+	"no-address 2m0s": {
+		"registered": {goal: Creating(), given: noAddress, failFast: true},
+	},
 	"repeated-change 2m0s": {
 		"creation failed": {goal: Connecting(), given: all(unregistered, provisioning("Failed"), began(create))},
 		"deletion failed": {goal: Disconnecting(), given: all(provisioning("Failed"), began(remove))},
@@ -187,17 +197,19 @@ var waitCases = map[string]map[string]struct {
 		"not listed": {goal: Unregistering(), given: all(unregistered, expected)},
 	},
 	"harmless 0s": {
-		"ready":                         {goal: Connecting(), given: all()},
-		"create":                        {goal: Connecting(), given: nowhere},
-		"create after a deletion":       {goal: Connecting(), given: all(began(remove), nowhere, shownBefore)},
-		"create after a lost deletion":  {goal: Connecting(), given: all(lost(remove), nowhere, shownBefore)},
-		"accept":                        {goal: Connecting(), given: unregistered},
-		"wait":                          {goal: Connecting(), given: all(status(model.StatusPending), justDeleted)},
-		"first check without a host":    {goal: Connecting(), given: all(noHost, saved)},
-		"periodic check without a host": {goal: Connecting(), given: all(noHost, saved, lastAction(model.ActionNone))},
-		"no host needed":                {goal: Accepting(), given: noHost},
-		"never registered":              {goal: Unregistering(), given: unregistered},
-		"unregistered":                  {goal: Unregistering(), given: all(began(unregister), unregistered, expected)},
+		"ready":                             {goal: Connecting(), given: all()},
+		"create":                            {goal: Connecting(), given: nowhere},
+		"create after a deletion":           {goal: Connecting(), given: all(began(remove), nowhere, shownBefore)},
+		"create after a lost deletion":      {goal: Connecting(), given: all(lost(remove), nowhere, shownBefore)},
+		"accept":                            {goal: Connecting(), given: unregistered},
+		"wait":                              {goal: Connecting(), given: all(status(model.StatusPending), justDeleted)},
+		"first check without a host":        {goal: Connecting(), given: all(noHost, saved)},
+		"periodic check without a host":     {goal: Connecting(), given: all(noHost, saved, lastAction(model.ActionNone))},
+		"address not readable":              {goal: Creating(), given: all(noAddress, func(_ *model.Spec, s *Situation) { s.AddressDenied = true })},
+		"created under an old registration": {goal: Creating(), given: all(pending, pairedGone, began(create))},
+		"no host needed":                    {goal: Accepting(), given: noHost},
+		"never registered":                  {goal: Unregistering(), given: unregistered},
+		"unregistered":                      {goal: Unregistering(), given: all(began(unregister), unregistered, expected)},
 	},
 }
 

@@ -136,7 +136,12 @@ func brokenSituations() map[string]broken {
 		}, []advice{
 			{endpoint.CheckNameConnection, "Disconnected", bothSides, func(t *testing.T, w *fixture.Site) { anew(t, w); w.Machine = fixture.NearMachine() }},
 		}, false},
-		"active here, Pending in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.DeleteInAzure(t, true); w.Create(t) }, []advice{
+		"re-created by this package": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.DeleteInAzure(t, true); w.Create(t) },
+			one(endpoint.CheckNameConnection, "replaced after it was registered", "delete the old registration in TiDB Cloud with Endpoint.Unregister, then accept", func(t *testing.T, w *fixture.Site) {
+				fixture.Check(t, w.Existing(t).Unregister(t.Context(), nil))
+				connect(t, w)
+			}), false},
+		"active here, Pending in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Recreate(t); w.Restart(t) }, []advice{
 			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "check again in a minute", await(time.Minute)},
 			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "If the problem persists, the private endpoint was replaced. In that case, " + bothSides, anew},
 		}, false},

@@ -39,11 +39,12 @@ func (e *Endpoint) RequireAtService(op string) error {
 	return nil
 }
 
-// refreshStoppedCluster reads a cluster that was not running, so that its endpoints do not stay Paused.
-func (e *Endpoint) refreshStoppedCluster(ctx context.Context) {
-	if e.State() == model.StatePaused {
-		_ = e.Service.RefreshCluster(ctx) // the last known state remains
+// refreshClusterIfReady reads the cluster if it alone decides whether the endpoint works.
+func (e *Endpoint) refreshClusterIfReady(ctx context.Context) error {
+	if !model.Judge(model.Spec{}, e.Service.Snapshot(), e.Snapshot(), model.Pairing{}).Ready {
+		return nil
 	}
+	return errs.Wrap("read endpoint", e.ID.String(), e.Service.RefreshCluster(ctx))
 }
 
 // ExplainRejection returns the error for a registration that has failed with err. TiDB Cloud has no separate

@@ -47,7 +47,10 @@ func TestEndpointWithoutAddressIsNotAccepted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := fixture.New(t, fixture.Options{Transport: fixture.Rewrite(fixture.AzureHost, `"privateIPAddress":"10.0.0.4"`, `"privateIPAddress":""`)})
-		if err := w.Create(t).Accept(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "has no IP address") {
+		if _, err := w.Service(t).CreateEndpoint(t.Context(), w.Spec, nil); err == nil || !strings.Contains(err.Error(), "has no IP address") {
+			t.Errorf("creating: %v", err)
+		}
+		if err := w.Existing(t).Accept(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "has no IP address") {
 			t.Errorf("accepting: %v", err)
 		}
 		if _, err := w.Client.Connect(t.Context(), w.Spec, nil); err == nil || !strings.Contains(err.Error(), "has no IP address") {
