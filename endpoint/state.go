@@ -37,7 +37,8 @@ const (
 	StateDeleting State = "Deleting"
 	// StateAbsent means that neither cloud has the endpoint.
 	StateAbsent State = "Absent"
-	// StateUnknown means that a cloud could not be read. The endpoint may work.
+	// StateUnknown means that a cloud could not be read, or that the API key cannot see the cluster. The
+	// endpoint may work.
 	StateUnknown State = "Unknown"
 )
 

@@ -106,8 +106,12 @@ func TestEveryCodeHasASentinelAndSurvivesEncoding(t *testing.T) {
 				checkCode(t, decoded.Err, code, sentinel)
 			}
 		}
-		if matches != 1 {
-			t.Errorf("%s matches %d sentinels, want 1", code, matches)
+		want := 1
+		if code == endpoint.CodeRateLimited {
+			want = 2 // it is also temporary
+		}
+		if matches != want {
+			t.Errorf("%s matches %d sentinels, want %d", code, matches, want)
 		}
 	}
 	checkCode(t, &endpoint.Error{Op: "test"}, endpoint.CodeUnexpected, endpoint.ErrUnexpected)

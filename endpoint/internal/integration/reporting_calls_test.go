@@ -15,7 +15,7 @@ type answer struct {
 	state    endpoint.State
 	codes    []endpoint.Code // of the error, or of the failed checks
 	note     string
-	forecast bool // the codes are those that Connect would end with
+	forecast bool // the codes include those that Connect would end with
 }
 
 func forecast(state endpoint.State, err error) answer {
@@ -96,7 +96,12 @@ func (s scene) connectionString(ctx context.Context) answer {
 func (s scene) inspect(ctx context.Context) answer {
 	return reported(s.Client.Inspect(ctx, s.Spec, nil))
 }
-func (s scene) verify(ctx context.Context) answer { return reported(s.earlier.Verify(ctx, nil)) }
+
+func (s scene) verify(ctx context.Context) answer {
+	a := reported(s.earlier.Verify(ctx, nil))
+	a.forecast = true
+	return a
+}
 
 func reported(report *endpoint.Report, err error) answer {
 	if err != nil {

@@ -101,6 +101,25 @@ func TestDeadlineKeepsCertificateError(t *testing.T) {
 	})
 }
 
+func TestRefreshNoticesPausedCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newScene(t, working, condition{})
+		service, err := s.Client.Service(t.Context(), s.Spec.NodeGroup, nil)
+		check(t, err)
+		check(t, paused.begin(t.Context(), s.Clouds))
+		time.Sleep(time.Hour)
+		check(t, s.earlier.Refresh(t.Context(), nil))
+		if got := s.earlier.String(); got != "tidb (Paused)" {
+			t.Errorf("got %s, want tidb (Paused)", got)
+		}
+		check(t, service.Refresh(t.Context(), nil))
+		if got := service.Snapshot().ClusterState; got != "PAUSED" {
+			t.Errorf("got cluster state %s, want PAUSED", got)
+		}
+	})
+}
+
 func TestRefreshNoticesResumedCluster(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -17,9 +17,22 @@ type subject struct {
 	code    endpoint.Code // of an error about this state
 }
 
+// undiscovered is the fixture of the endpoint that CreateEndpoint returns. Azure has provisioned it, and TiDB
+// Cloud does not list it yet.
+const undiscovered simulator.EndpointState = "Undiscovered"
+
+// name tells the two kinds of unregistered endpoints apart.
+func (s subject) name() string {
+	if s.state == endpoint.StateUnregistered {
+		return string(s.fixture)
+	}
+	return string(s.state)
+}
+
 var subjects = []subject{
 	{simulator.EndpointStateActive, endpoint.StateActive, ""},
 	{simulator.EndpointStateCreating, endpoint.StateUnregistered, endpoint.CodeNotReady},
+	{undiscovered, endpoint.StateUnregistered, endpoint.CodeNotReady},
 	{simulator.EndpointStateDiscovered, endpoint.StateDiscovered, endpoint.CodeNotReady},
 	{simulator.EndpointStatePending, endpoint.StatePending, endpoint.CodeNotReady},
 	{simulator.EndpointStateDeleting, endpoint.StateDeleting, endpoint.CodeNotReady},
@@ -76,6 +89,8 @@ func newScene(t *testing.T, s subject, c condition) scene {
 	switch s.fixture {
 	case simulator.EndpointStateCreating:
 		durations.PrivateEndpoint = forever
+	case undiscovered:
+		s.fixture, durations.Discovery = simulator.EndpointStateCreating, forever
 	case simulator.EndpointStatePending:
 		durations.Acceptance = forever
 	case simulator.EndpointStateDeleting:
@@ -83,6 +98,9 @@ func newScene(t *testing.T, s subject, c condition) scene {
 	}
 	clouds, err := endpointtest.New(&endpointtest.Options{EndpointState: s.fixture, Simulator: simulator.Options{Durations: durations}})
 	check(t, err)
+	if durations.Discovery == forever {
+		time.Sleep(time.Minute) // until Azure has provisioned it
+	}
 	if s.state == endpoint.StateOtherService {
 		clouds.Spec.NodeGroup = endpoint.NodeGroupID{Cluster: clouds.Simulator.AddCluster(simulator.Cluster{}).ClusterID}
 	}

@@ -25,6 +25,22 @@ String and ConnectionString use the result of Get. Reconcile shows the state aft
 `
 
 // TestReporting checks that all calls agree about an endpoint, whatever is wrong with it or with a cloud.
+//
+// These cells differ from their neighbors on purpose:
+//
+//   - Verify passes for an Active or Pending endpoint of a paused cluster. Nothing is left to accept, and
+//     Connect succeeds there too. Inspect asks whether applications can connect, so it fails.
+//   - While a registration is Deleting, the calls that look ahead to its acceptance (Verify, Plan and the fleet
+//     file) report Unusable, as Connect will. The others report the present: NotReady, and not yet broken. Once the
+//     deletion has ended, they report Unusable too. Accept waits long enough to see that, unless it is stuck as here.
+//   - Without Azure, a Rejected endpoint is Discovered. That state only means that TiDB Cloud lists the endpoint
+//     and nobody has accepted it, which is true. The error reports that the rest is unknown.
+//   - Reconcile and the fleet file take their state from complete reads only, because they save it and act on it.
+//     They report Unknown where Get and Inspect report what one cloud shows.
+//   - If the cluster is not found and the connection in Azure is alive, the state is Unknown. TiDB Cloud also
+//     responds with 404 if the API key has lost access to a cluster that still has the registration.
+//   - A fleet file has no state during throttling. It waits for as long as a cloud throttles, so only the
+//     deadline ends the plan, and an interrupted plan has no entries.
 func TestReporting(t *testing.T) {
 	t.Parallel()
 	text := legend
@@ -35,7 +51,7 @@ func TestReporting(t *testing.T) {
 		}
 		text += "\n"
 		for _, s := range subjects {
-			t.Run(c.name+"/"+string(s.state), func(t *testing.T) {
+			t.Run(c.name+"/"+s.name(), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { text += row(t, s, c) })
 			})
 		}
@@ -59,7 +75,7 @@ func TestReporting(t *testing.T) {
 
 // row makes every call, checks the rules and returns a line of the table.
 func row(t *testing.T, s subject, c condition) string {
-	line := string(s.state)
+	line := s.name()
 	scene := newScene(t, s, c)
 	for _, call := range calls {
 		ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
