@@ -214,6 +214,28 @@ func TestConnectCrashMatrix(t *testing.T) {
 	}, func(t *testing.T, w *fixture.Clouds) { w.WantConnected(t) })
 }
 
+func TestStepsCrashMatrix(t *testing.T) {
+	testsize.SkipIfShort(t)
+	t.Parallel()
+	crashMatrix(t, func(*testing.T, *fixture.Clouds) {}, func(ctx context.Context, w *fixture.Clouds) error {
+		_, err := fixture.TakeSteps(ctx, w.Client, w.Spec)
+		return err
+	}, func(t *testing.T, w *fixture.Clouds) { w.WantConnected(t) })
+}
+
+// Another team has created the endpoint, so the steps begin with EndpointService.Endpoint.
+func TestAcceptCrashMatrix(t *testing.T) {
+	testsize.SkipIfShort(t)
+	t.Parallel()
+	crashMatrix(t, func(t *testing.T, w *fixture.Clouds) {
+		time.Sleep(10 * time.Minute) // until the service is Active
+		w.Create(t)
+	}, func(ctx context.Context, w *fixture.Clouds) error {
+		_, err := fixture.AcceptExisting(ctx, w.Client, w.Spec)
+		return err
+	}, func(t *testing.T, w *fixture.Clouds) { w.WantConnected(t) })
+}
+
 func TestDisconnectCrashMatrix(t *testing.T) {
 	testsize.SkipIfShort(t)
 	t.Parallel()
