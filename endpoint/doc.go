@@ -1,20 +1,22 @@
 // Package endpoint connects an Azure virtual network to a TiDB Cloud Dedicated cluster
-// over Azure Private Link. It performs the four steps in the TiDB Cloud documentation:
-// select the cluster's endpoint service, create a private endpoint, verify and accept
-// the endpoint, and connect.
+// over Azure Private Link.
 //
 //	client, err := endpoint.NewClientWithCredentials(azure, tidb, nil)
 //	spec, err := endpoint.ParseSpec(clusterID, subnetID, "tidb")
 //	ep, err := client.Connect(ctx, spec, nil)
 //	dsn, err := ep.ConnectionString(endpoint.FormatGoDriver, &endpoint.ConnectionStringOptions{Password: password})
 //
-// A [Spec] describes the endpoint that you want. [Client.Connect] performs the first three
-// steps and is idempotent: it reads both clouds and skips the steps that are complete.
+// A [Spec] describes the endpoint that you want. The setup has the four steps of the TiDB Cloud
+// documentation:
 //
-// To run the steps individually, call [Client.Service], [EndpointService.CreateEndpoint],
-// [Endpoint.Verify], [Endpoint.Accept], [Endpoint.WaitUntilActive] and
-// [Endpoint.ConnectionString]. For an endpoint that was created in the Azure portal, call
-// [EndpointService.Endpoint] instead of CreateEndpoint.
+//  1. Pick a cluster and get its endpoint service: [Client.Service], [EndpointService.WaitUntilActive].
+//  2. Create the Azure private endpoint: [EndpointService.CreateEndpoint], or [EndpointService.Endpoint]
+//     if it already exists.
+//  3. Verify and accept the endpoint: [Endpoint.Verify], [Endpoint.Accept].
+//  4. Wait until it is Active, and then connect: [Endpoint.WaitUntilActive], [Endpoint.ConnectionString].
+//
+// [Client.Connect] does all of this until the endpoint is Active. Your application then opens the
+// database connection. Connect is idempotent: it reads both clouds and skips the steps that are complete.
 //
 // # Managing endpoints
 //
@@ -96,7 +98,8 @@
 //     seconds if [ClientOptions].FailFast is set.
 //   - Each cloud has 10 minutes to notice an endpoint that the call has created.
 //   - A 404 response without the cloud's own error code never counts as a deletion.
-//   - [Client.Plan], [Endpoint.Verify] and [Client.Inspect] return the result of their first read.
+//   - [Endpoint.Verify] reads again only if it has evidence of a stale read. [Client.Plan] and
+//     [Client.Inspect] return the result of their first read.
 //
 // Transient errors and lost requests are retried for ConfirmAfter. Reconcile and
 // ReconcileDisconnect leave each retry to their next call.
