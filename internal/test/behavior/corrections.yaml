@@ -1,0 +1,15 @@
+# Intended differences from the latest release. List only corrections of wrong results.
+#
+# Copy the names of the cases and their changes from the output of .ci/behavior. A * stands for any text.
+
+- reason: >-
+    If a requested pause does not fit in the timeout, the timeout is what ends the command.
+    Running it again resumes the work, which is the meaning of exit code 4.
+  cases: ['* throttled: * --timeout *']
+  changes: ['exit: 1 -> 4', 'error.exitCode: 1 -> 4', 'error.code: "RateLimited" -> "Timeout"']
+
+- reason: >-
+    Exit code 3 and failed checks made a healthy endpoint look faulty. As after any other timeout,
+    inspect prints an error and no report.
+  cases: ['* throttled: inspect * --timeout *']
+  changes: ['exit: 3 -> 4', 'stdout: {*} -> ""']
