@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -72,7 +74,7 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	ep := found.Endpoint
-	report, err := ep.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: o.ip})
+	report, err := o.verifyWhenProvisioned(ctx, s, ep)
 	if err != nil {
 		return nil, err
 	}
@@ -95,6 +97,26 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
 	return d, nil
+}
+
+// provisioningPause is the time between two verifications of an endpoint that Azure is still creating.
+const provisioningPause = 15 * time.Second
+
+// verifyWhenProvisioned verifies an endpoint. Unless this is a dry run, it waits while Azure provisions the endpoint.
+func (o acceptOptions) verifyWhenProvisioned(ctx context.Context, s *session.Session, ep *endpoint.Endpoint) (*endpoint.Report, error) {
+	provisioning := func(c endpoint.Check) bool {
+		return c.Name == endpoint.CheckNameProvisioned && c.Code == endpoint.CodeNotReady
+	}
+	for {
+		report, err := ep.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: o.ip})
+		if err != nil || o.dryRun || !slices.ContainsFunc(report.Checks, provisioning) {
+			return report, err
+		}
+		s.Progress.Print(string(endpoint.StepVerify), "waiting until Azure has provisioned the private endpoint")
+		if err := pipeline.Sleep(ctx, s.Real(provisioningPause)); err != nil {
+			return nil, fmt.Errorf("wait until Azure has provisioned %s: %w", report.ResourceID, err)
+		}
+	}
 }
 
 func (o acceptOptions) runWithoutAzure(ctx context.Context, s *session.Session, text string) (*output.Document, error) {
