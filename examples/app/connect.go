@@ -8,7 +8,7 @@ import (
 )
 
 func connect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec) (*endpoint.Endpoint, error) {
-	// 1. Get the cluster's EndpointService.
+	// 1. Pick a cluster and get its endpoint service.
 	service, err := client.Service(ctx, spec.NodeGroup, nil)
 	if err != nil {
 		return nil, err
@@ -21,7 +21,7 @@ func connect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec) (
 	if err != nil {
 		return nil, err
 	}
-	// 3. Verify its resource ID and IP address, then accept it. It becomes Pending.
+	// 3. Verify and Accept its resource ID and IP address. It becomes Pending.
 	report, err := ep.Verify(ctx, nil)
 	if err != nil {
 		return nil, err
@@ -32,6 +32,6 @@ func connect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec) (
 	if err := ep.Accept(ctx, nil); err != nil {
 		return nil, err
 	}
-	// 4. Wait about five minutes until it is Active.
+	// 4. Wait until Active, which takes about five minutes, and then connect.
 	return ep, ep.WaitUntilActive(ctx, nil)
 }
