@@ -29,11 +29,13 @@ const (
 	DeploymentsAuthorized // for each resource of the template
 	_                     // state files contain these two numbers
 	_
-	FailuresQueue        // a second scripted failure for a target no longer replaces the first
-	TemplateConformance  // templates, loosely typed values and Private Link updates behave as in Azure
-	SymbolicNamesChecked // a template with symbolic resource names must have a languageVersion
-	ServicesDeleting     // an endpoint service is DELETING while its cluster is
-	RegionNames          // the setup commands accept every name of a region
+	FailuresQueue            // a second scripted failure for a target no longer replaces the first
+	TemplateConformance      // templates, loosely typed values and Private Link updates behave as in Azure
+	SymbolicNamesChecked     // a template with symbolic resource names must have a languageVersion
+	ServicesDeleting         // an endpoint service is DELETING while its cluster is
+	RegionNames              // the setup commands accept every name of a region
+	ServicesHaveInterfaces   // the NIC that a private link service names exists
+	ApplicationGroupsLimited // a group has one virtual network, and an IP configuration at most 20 groups
 
 	endOfRules
 )

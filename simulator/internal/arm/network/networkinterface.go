@@ -15,11 +15,12 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
-// networkInterface is a NIC of a private endpoint, or one that a request made.
+// networkInterface is a NIC of a private endpoint or a private link service, or one that a request made.
 type networkInterface struct {
 	arm.Meta
 	holding
-	endpoint *PrivateEndpoint // or nil
+	endpoint *PrivateEndpoint    // or nil
+	service  *PrivateLinkService // or nil
 	configs  []ipConfiguration
 	settings nicSettings
 }
@@ -62,6 +63,7 @@ type nicProperties struct {
 	HostedWorkloads   []any           `json:"hostedWorkloads,omitzero" since:"2018-07-01"`   // not in 2018-01-01
 	TapConfigurations []any           `json:"tapConfigurations,omitzero" since:"2018-08-01"` // described
 	PrivateEndpoint   *arm.Ref        `json:"privateEndpoint,omitzero"`
+	Service           *arm.Ref        `json:"privateLinkService,omitzero"`
 	NICType           string          `json:"nicType,omitzero" since:"2020-03-01"`                            // not in 2019-09-01
 	AllowPort25Out    bool            `json:"allowPort25Out,omitzero" since:"2022-01-01"`                     // not in 2021-08-01
 	DefaultOutbound   any             `json:"defaultOutboundConnectivityEnabled,omitzero" since:"2025-03-01"` // not in 2024-03-01
@@ -169,15 +171,21 @@ func (n *networkInterface) PartWith(ip *publicip.Address) string {
 	return n.configs[i].id
 }
 
-// Users returns the private endpoint of the NIC, which is deleted with it.
+// Users returns the private endpoint or the service of the NIC, which is deleted with it.
 func (n *networkInterface) Users(*arm.State) []arm.User {
-	if n.endpoint == nil {
-		return nil
+	switch {
+	case n.endpoint != nil:
+		return []arm.User{{ID: n.endpoint.ID, By: n.endpoint}}
+	case n.service != nil:
+		return []arm.User{{ID: n.service.ID, By: n.service}}
 	}
-	return []arm.User{{ID: n.endpoint.ID, By: n.endpoint}}
+	return nil
 }
 
 func (n *networkInterface) ErrInUse([]arm.User) *arm.Error {
+	if n.service != nil {
+		return errInterfaceOfService("NicInUseWithPrivateLinkService", n)
+	}
 	return errInterfaceInUse(n.ID, n.endpoint.ID)
 }
 
@@ -206,6 +214,9 @@ func showInterface(_ *arm.State, n *networkInterface, p *nicProperties, v arm.Vi
 	dnsFields.Hide(&p.DNSSettings, v.Version)
 	if n.endpoint != nil {
 		p.MACAddress, p.PrivateEndpoint = "", &arm.Ref{ID: n.endpoint.ID}
+	}
+	if n.service != nil {
+		p.MACAddress, p.Service = "", arm.RefTo(n.service)
 	}
 	p.IPConfigurations = n.configurationWires(v)
 }

@@ -45,12 +45,14 @@ type ipConfigurationBody struct {
 	} `json:"properties"`
 }
 
-// defineInterface defines a NIC that does not belong to a private endpoint.
+// defineInterface defines a NIC that does not belong to a private endpoint or a private link service.
 func defineInterface(c *arm.Call, n *networkInterface, body *nicBody, old *networkInterface) (err *arm.Error) {
 	p := body.Properties
 	switch {
 	case old != nil && old.endpoint != nil:
 		return errInterfaceOfEndpoint(old.ID, old.endpoint.ID)
+	case old != nil && old.service != nil:
+		return errInterfaceOfService("CannotModifyNicAttachedToPrivateLinkService", old)
 	case p == nil || len(p.IPConfigurations) == 0:
 		return arm.ErrMissingProperty("ipConfigurations", n.ID)
 	}
@@ -60,13 +62,18 @@ func defineInterface(c *arm.Call, n *networkInterface, body *nicBody, old *netwo
 		return err
 	}
 	var before holding
+	var joined map[string][]*traffic.ApplicationGroup
 	if old != nil {
-		before = old.holding
+		before, joined = old.holding, old.groups()
 	}
 	var all []wanted
 	for _, request := range primaryFirst(p.IPConfigurations) {
 		w, err := n.configure(c, before, request)
 		if err != nil {
+			return err
+		}
+		config := n.configs[len(n.configs)-1]
+		if err := checkGroups(c, &n.Meta, w.subnet, config.groups, joined[config.id]); err != nil {
 			return err
 		}
 		all = append(all, w)

@@ -50,6 +50,13 @@ func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpoi
 	if pe.securityGroups, err = traffic.FindApplicationGroups(c, p.SecurityGroups, pe.ID, pe.Location); err != nil {
 		return err
 	}
+	var joined []*traffic.ApplicationGroup
+	if old != nil {
+		joined = old.securityGroups
+	}
+	if err := checkGroups(c, &pe.Meta, pe.Subnet, pe.securityGroups, joined); err != nil {
+		return err
+	}
 	return pe.defineAddresses(c, old, p.IPConfigurations)
 }
 

@@ -18,6 +18,7 @@ type PrivateLinkService struct {
 	Alias       string
 	configs     []serviceConfig
 	nicID       string
+	nic         *networkInterface // nil for a service that was added without a request, or before the rule ServicesHaveInterfaces
 	Connections Connections
 
 	// Owner follows the connections; nil if the service is a customer's.
@@ -166,7 +167,13 @@ func findAlias(s *arm.State, alias string) *PrivateLinkService {
 	return nil
 }
 
-func (pls *PrivateLinkService) Occupy(*arm.State) { pls.holding.occupy(pls) }
+func (pls *PrivateLinkService) Occupy(s *arm.State) {
+	pls.holding.occupy(pls)
+	if pls.nic != nil {
+		pls.updateInterface(s)
+	}
+}
+
 func (pls *PrivateLinkService) Vacate(*arm.State) { pls.holding.vacate() }
 
 // Users returns the endpoints that are connected.
@@ -185,6 +192,9 @@ func (pls *PrivateLinkService) ErrInUse([]arm.User) *arm.Error {
 func (pls *PrivateLinkService) Detached(s *arm.State, at time.Time) {
 	for _, conn := range pls.Connections.Sorted() {
 		Disconnect(s, at, conn)
+	}
+	if pls.nic != nil && s.Resources[pls.nic.Key] != nil {
+		s.Detach(at, pls.nic)
 	}
 }
 

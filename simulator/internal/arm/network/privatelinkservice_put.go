@@ -86,6 +86,9 @@ func defineService(c *arm.Call, pls *PrivateLinkService, body *serviceBody, old 
 	var held holding
 	if old == nil {
 		pls.nameParts(c.State)
+		if c.State.Has(kernel.ServicesHaveInterfaces) {
+			pls.nic = pls.newInterface(c)
+		}
 	} else {
 		pls.ID, held = old.ID, old.holding // the request can spell the ID differently
 	}
