@@ -22,6 +22,14 @@ type Subnet struct {
 	// AddressesInUse is the number of IP addresses that Azure lists as assigned in the subnet, without
 	// those that it reserves. It can be too low, because a managed service may not list its addresses.
 	AddressesInUse int
+	// NetworkPolicies is the subnet's privateEndpointNetworkPolicies, or "" if Azure omits it. Security rules
+	// apply to private endpoints only if it is "Enabled" or "NetworkSecurityGroupEnabled" (documented).
+	NetworkPolicies string `json:",omitempty"`
+	// VirtualNetworkPolicies is the virtual network's privateEndpointVNetPolicies, or "" if Azure omits it. It
+	// is "Basic" for High Scale Private Endpoints, and "Disabled" by default (documented).
+	VirtualNetworkPolicies string `json:",omitempty"`
+	// VirtualNetworkEndpoints is the number of private endpoints in all subnets of the virtual network.
+	VirtualNetworkEndpoints int `json:",omitempty"`
 }
 
 // GetSubnetOptions are the optional settings of [Client.GetSubnet].
@@ -54,7 +62,7 @@ func (c *Client) GetSubnet(ctx context.Context, id SubnetID, options *GetSubnetO
 	}
 	for _, model := range resp.Properties.Subnets {
 		if model != nil && strings.EqualFold(deref(model.Name), id.Name) {
-			return newSubnet(id, deref(resp.Location), *model), nil
+			return newSubnet(id, resp.VirtualNetwork, *model), nil
 		}
 	}
 	return Subnet{}, &Error{
@@ -89,15 +97,19 @@ func (c *Client) GetIPAddressAvailability(ctx context.Context, id SubnetID, addr
 	return *resp.Available, nil
 }
 
-func newSubnet(id SubnetID, location string, model armnetwork.Subnet) Subnet {
-	subnet := Subnet{ID: id, Location: location}
+func newSubnet(id SubnetID, network armnetwork.VirtualNetwork, model armnetwork.Subnet) Subnet {
+	subnet := Subnet{ID: id, Location: deref(network.Location), VirtualNetworkPolicies: string(deref(network.Properties.PrivateEndpointVNetPolicies))}
+	for _, each := range network.Properties.Subnets {
+		subnet.VirtualNetworkEndpoints += len(deref(deref(each).Properties).PrivateEndpoints)
+	}
 	if parsed, err := ParseSubnetID(deref(model.ID)); err == nil {
 		subnet.ID = parsed
 	}
-	if normal, err := NormalizeLocation(location); err == nil {
+	if normal, err := NormalizeLocation(subnet.Location); err == nil {
 		subnet.Location = normal
 	}
 	properties := deref(model.Properties)
+	subnet.NetworkPolicies = string(deref(properties.PrivateEndpointNetworkPolicies))
 	for _, prefix := range append([]*string{properties.AddressPrefix}, properties.AddressPrefixes...) {
 		if deref(prefix) != "" {
 			subnet.AddressPrefixes = append(subnet.AddressPrefixes, *prefix)

@@ -28,6 +28,9 @@ func TestGetSubnet(t *testing.T) {
 		{"an address that is listed twice", `{"location":"eastus2","properties":{"subnets":[{"name":"apps","properties":{"ipConfigurations":[null,` +
 			`{"id":"` + groupPath + `networkInterfaces/API.NIC/ipConfigurations/NAT"},{"id":"` + groupPath + `privateLinkServices/API/ipConfigurations/NAT"}]}}]}}`,
 			privatelink.Subnet{ID: id, Location: "eastus2", AddressesInUse: 1}, nil},
+		{"policies and endpoints", `{"location":"eastus2","properties":{"privateEndpointVNetPolicies":"Basic","subnets":[{"name":"other","properties":{"privateEndpoints":[{},{}]}},` +
+			`{"name":"apps","properties":{"privateEndpointNetworkPolicies":"Enabled","privateEndpoints":[{}]}}]}}`,
+			privatelink.Subnet{ID: id, Location: "eastus2", NetworkPolicies: "Enabled", VirtualNetworkPolicies: "Basic", VirtualNetworkEndpoints: 3}, nil},
 		{"no such subnet", `{"location":"eastus2","properties":{"subnets":[{"name":"other"}]}}`, privatelink.Subnet{}, privatelink.ErrNotFound},
 		{"no properties", `{}`, privatelink.Subnet{}, privatelink.ErrTemporary},
 	} {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
 
@@ -12,18 +13,24 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// reservedPerRange is the number of IP addresses that Azure reserves in each range of a subnet (documented).
-const reservedPerRange = 5
+const (
+	// reservedPerRange is the number of IP addresses that Azure reserves in each range of a subnet (documented).
+	reservedPerRange = 5
+	// maxNetworkEndpoints is the number of private endpoints in a virtual network without High Scale (documented).
+	maxNetworkEndpoints = 1000
+)
 
-// capacity is the number of free IP addresses in the subnet of a new endpoint. The zero value means that the
-// number is unknown, or that the plan needs no address.
+// capacity is the number of endpoints that a subnet or a virtual network can still take. The zero value means
+// that the number is unknown, or that the plan adds no endpoint.
 type capacity struct {
 	known bool
 	free  int64
 }
 
-// capacityOf never reports fewer free addresses than the subnet has.
-func capacityOf(subnet privatelink.Subnet) capacity {
+func (c capacity) tooSmallFor(endpoints int) bool { return c.known && c.free < int64(endpoints) }
+
+// subnetCapacity never reports fewer free addresses than the subnet has.
+func subnetCapacity(subnet privatelink.Subnet) capacity {
 	var usable int64
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(subnet.AddressPrefixes))) {
 		prefix, err := netip.ParsePrefix(text)
@@ -35,29 +42,37 @@ func capacityOf(subnet privatelink.Subnet) capacity {
 	return capacity{known: usable > 0, free: max(0, usable-int64(subnet.AddressesInUse))}
 }
 
-// capacityFor uses the subnet that the run has read. It is only a hint, so a failure to read it is ignored.
-func (r dryRun) capacityFor(ctx context.Context, plan Plan) capacity {
-	// A repair keeps its address, and a replacement frees one first.
-	if !slices.Contains(plan.Actions, model.ActionCreateEndpoint) || plan.Endpoint.NetworkInterfaceID != "" {
-		return capacity{}
-	}
-	id := r.Spec().SubnetID
-	result, _ := remote.Cached(r.reads, subnetKeyOf(id), func() (capacity, error) {
-		subnet, _ := remote.Cached(r.reads, id, func() (privatelink.Subnet, error) { return r.client.Azure.GetSubnet(ctx, id, nil) })
-		return capacityOf(subnet), nil
-	})
-	return result
+func networkCapacity(subnet privatelink.Subnet) capacity {
+	return capacity{known: strings.EqualFold(subnet.VirtualNetworkPolicies, "Disabled"), free: int64(maxNetworkEndpoints - subnet.VirtualNetworkEndpoints)}
 }
 
-// subnetKey is a subnet's resource ID in lowercase. It is also the cache key of the subnet's capacity.
-type subnetKey string
+// addsEndpoint reports whether a plan needs room. A repair keeps its address, and a replacement frees one first.
+func (p Plan) addsEndpoint() bool {
+	return slices.Contains(p.Actions, model.ActionCreateEndpoint) && p.Endpoint.NetworkInterfaceID == ""
+}
 
-func subnetKeyOf(id privatelink.SubnetID) subnetKey { return subnetKey(strings.ToLower(id.String())) }
+// subnet returns the spec's subnet, which a run that creates has already read. It is only for hints, so it is
+// empty if it cannot be read.
+func (r dryRun) subnet(ctx context.Context) privatelink.Subnet {
+	id := r.Spec().SubnetID
+	subnet, _ := remote.Cached(r.reads, subnetKeyOf(id), func() (privatelink.Subnet, error) {
+		subnet, _ := remote.Cached(r.reads, id, func() (privatelink.Subnet, error) { return r.client.Azure.GetSubnet(ctx, id, nil) })
+		return subnet, nil
+	})
+	return subnet
+}
 
-func (c capacity) tooSmallFor(endpoints int) bool { return c.known && c.free < int64(endpoints) }
+// scopeKey is the resource ID of a subnet or a virtual network in lowercase.
+type scopeKey string
 
-// warning returns a warning if the subnet cannot take a number of new endpoints.
-func (c capacity) warning(subnet privatelink.SubnetID, endpoints int) []string {
+func subnetKeyOf(id privatelink.SubnetID) scopeKey { return scopeKey(strings.ToLower(id.String())) }
+
+func networkKeyOf(id privatelink.SubnetID) scopeKey {
+	return scopeKey(path.Dir(path.Dir(string(subnetKeyOf(id)))))
+}
+
+// subnetWarning returns a warning if a subnet with this capacity cannot take a number of new endpoints.
+func (c capacity) subnetWarning(subnet privatelink.SubnetID, endpoints int) []string {
 	if !c.tooSmallFor(endpoints) {
 		return nil
 	}
@@ -68,45 +83,12 @@ func (c capacity) warning(subnet privatelink.SubnetID, endpoints int) []string {
 	return []string{fmt.Sprintf("subnet %s/%s %s; use another subnet, enlarge this subnet, or free addresses in an earlier run", subnet.VirtualNetworkName, subnet.Name, problem)}
 }
 
-// subnetDemand counts the new endpoints of one PlanAll by subnet. It holds back the plans for a subnet that may
-// be too small until the count is complete, so that the warnings do not depend on which plan finishes first.
-type subnetDemand struct {
-	specs, created map[subnetKey]int
-	held           []planned
-}
-
-// planned is a result that lacks the warning about its subnet's capacity.
-type planned struct {
-	PlanAllResult
-	capacity capacity
-}
-
-func newSubnetDemand(specs []model.Spec) *subnetDemand {
-	d := &subnetDemand{specs: map[subnetKey]int{}, created: map[subnetKey]int{}}
-	for _, spec := range specs {
-		d.specs[subnetKeyOf(spec.SubnetID)]++
+// networkWarning returns a warning if a virtual network with this capacity cannot take a number of new endpoints.
+func (c capacity) networkWarning(subnet privatelink.SubnetID, endpoints int) []string {
+	if !c.tooSmallFor(endpoints) {
+		return nil
 	}
-	return d
-}
-
-// hold keeps a plan if its subnet may be too small, and reports whether it did.
-func (d *subnetDemand) hold(p planned) bool {
-	key := subnetKeyOf(p.Spec.SubnetID)
-	if !p.capacity.tooSmallFor(d.specs[key]) {
-		return false
-	}
-	d.created[key]++
-	d.held = append(d.held, p)
-	return true
-}
-
-// release yields the held plans with their warnings.
-func (d *subnetDemand) release(yield func(PlanAllResult) bool) {
-	for _, p := range d.held {
-		subnet := p.Spec.SubnetID
-		p.Plan.Warnings = append(p.Plan.Warnings, p.capacity.warning(subnet, d.created[subnetKeyOf(subnet)])...)
-		if !yield(p.PlanAllResult) {
-			return
-		}
-	}
+	return []string{fmt.Sprintf("virtual network %s would have %d private endpoints, but Azure supports only %d in a virtual network; "+
+		"use another virtual network, or enable High Scale Private Endpoints, which resets its connections once",
+		subnet.VirtualNetworkName, maxNetworkEndpoints-c.free+int64(endpoints), maxNetworkEndpoints)}
 }

@@ -35,9 +35,11 @@ func PlanConnect(ctx context.Context, c *runner.Client, spec model.Spec) (_ Plan
 	source := &cachingSource{Client: c.Client}
 	run := newDryRun(runner.Config{Client: c, Source: source, Spec: spec, Goal: decide.Connecting()})
 	run.reads = source.Reads()
-	plan, err := run.plan(ctx)
-	plan.Warnings = append(plan.Warnings, run.capacityFor(ctx, plan).warning(spec.SubnetID, 1)...)
-	return plan, err
+	result, err := run.planWithLimits(ctx)
+	if demand := newDemand(spec); err == nil && demand.hold(result) {
+		return demand.release()[0].Plan, nil
+	}
+	return result.Plan, err
 }
 
 // cachingSource lets a plan's warnings use what its run has read.

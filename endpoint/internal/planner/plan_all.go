@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
@@ -61,22 +62,21 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 			go func() {
 				run := newDryRun(runner.Config{Client: c, Source: view, Spec: spec, Goal: decide.Connecting()})
 				run.reads = view.Reads()
-				var plan Plan
-				var room capacity
+				var result planned
 				err := errs.CatchPanic("plan endpoint", spec.EndpointID.String(), func() (err error) {
 					release, err := slots.acquire(working, spec)
 					if err != nil {
 						return errs.AsError("plan endpoint", run.Resource(), err)
 					}
 					defer release()
-					plan, err = run.plan(working)
-					room = run.capacityFor(working, plan)
+					result, err = run.planWithLimits(working)
 					return err
 				})
-				results <- planned{PlanAllResult{i, spec, plan, pipeline.Interrupted(ctx, err)}, room}
+				result.PlanAllResult = PlanAllResult{i, spec, result.Plan, pipeline.Interrupted(ctx, err)}
+				results <- result
 			}()
 		}
-		demand := newSubnetDemand(specs)
+		demand := newDemand(specs...)
 		for begun > 0 {
 			result := <-results
 			begun--
@@ -84,7 +84,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 				return
 			}
 		}
-		demand.release(yield)
+		slices.Values(demand.release())(yield)
 	}
 }
 

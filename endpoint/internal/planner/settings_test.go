@@ -32,7 +32,7 @@ func TestSettingWarnings(t *testing.T) {
 			plan, err := w.Client.Plan(t.Context(), spec, nil)
 			fixture.Check(t, err)
 			got := slices.DeleteFunc(plan.Warnings, func(warning string) bool {
-				return strings.HasPrefix(warning, "this plan is based on one read") || strings.HasPrefix(warning, "the tags in Azure differ")
+				return strings.Contains(warning, "filter no traffic") || strings.HasPrefix(warning, "this plan is based on one read") || strings.HasPrefix(warning, "the tags in Azure differ")
 			})
 			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -136,7 +136,13 @@ func (r *Run) skipConnected(ctx context.Context, progress Progress, entries []It
 		return items
 	}
 	// Every entry is planned, so that two entries with the same IP address are still rejected.
-	for result := range r.planAll(ctx, specsOf(items)) {
+	specs := specsOf(items)
+	for i := range specs {
+		if specs[i].Validate() == nil {
+			specs[i].ApplicationSecurityGroupIDs = nil // they cause no step, and their warnings would cost requests
+		}
+	}
+	for result := range r.planAll(ctx, specs) {
 		switch item, p := items[result.Index], result.Plan; {
 		case problem.Malformed(result.Err):
 			item.Err = result.Err
