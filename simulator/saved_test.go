@@ -258,7 +258,8 @@ func TestSavedTags(t *testing.T) {
 // member, several groups of DNS zones, a network that registers its machines in three zones, one
 // on the moon, and a deployment that was in progress; a template whose lock and module were left
 // out, an address within another's block, a peering of subnets, a service behind a Basic load
-// balancer, a resolution policy of an ordinary zone. Beside each world is what that commit
+// balancer, a resolution policy of an ordinary zone; an endpoint in 21 application security groups,
+// a group in two networks, and a service without an interface. Beside each world is what that commit
 // answered then, and maybe a minute later: an ETag differs as soon as anything went otherwise.
 func TestEarlierRules(t *testing.T) {
 	t.Parallel()
