@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
@@ -136,13 +138,7 @@ func (r *Run) skipConnected(ctx context.Context, progress Progress, entries []It
 		return items
 	}
 	// Every entry is planned, so that two entries with the same IP address are still rejected.
-	specs := specsOf(items)
-	for i := range specs {
-		if specs[i].Validate() == nil {
-			specs[i].ApplicationSecurityGroupIDs = nil // they cause no step, and their warnings would cost requests
-		}
-	}
-	for result := range r.planAll(ctx, specs) {
+	for result := range r.planAll(ctx, r.withoutJoinedGroups(specsOf(items))) {
 		switch item, p := items[result.Index], result.Plan; {
 		case problem.Malformed(result.Err):
 			item.Err = result.Err
@@ -169,4 +165,19 @@ func (r *Run) warnOfTags(entries []Item, record *effects.Record) {
 		remedy = "Azure may not show the update yet, so apply the file again in 2 minutes; if the warning remains, check whether an Azure Policy assignment overrides the tags"
 	}
 	r.warnOf(names, "the tags in Azure differ from the tags in the fleet file; "+remedy)
+}
+
+// withoutJoinedGroups removes the application security groups that an endpoint is already in from its spec. They
+// need no step, but a plan's warnings about them would keep the entry from being skipped.
+func (r *Run) withoutJoinedGroups(specs []endpoint.Spec) []endpoint.Spec {
+	joined := map[string][]string{}
+	for _, m := range r.members {
+		joined[inventory.Key(m.Spec.EndpointID)] = m.Existing.ApplicationSecurityGroupIDs
+	}
+	for i, spec := range specs {
+		specs[i].ApplicationSecurityGroupIDs = slices.DeleteFunc(slices.Clone(spec.ApplicationSecurityGroupIDs), func(id string) bool {
+			return slices.ContainsFunc(joined[inventory.Key(spec.EndpointID)], func(other string) bool { return strings.EqualFold(id, other) })
+		})
+	}
+	return specs
 }
