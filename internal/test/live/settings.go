@@ -30,7 +30,7 @@ const (
 	envNodeGroup    = "TIDBCLOUD_NODE_GROUP_ID"
 )
 
-// needed is the time that a run has to have: about 40 minutes, and the cleanup (assumed).
+// needed is the time that a run has to have: about 50 minutes, and the cleanup (assumed).
 const needed = time.Hour
 
 // settings are what a run needs to know.

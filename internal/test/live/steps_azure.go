@@ -12,7 +12,7 @@ const (
 // ownNames are the names that the steps give: a recording keeps them.
 var ownNames = []string{
 	"vnet", "elsewhere", "endpoints", "services", "spare", "overlapping", "balancer", "front", "service", "missing",
-	"pending", "approved", "wrong-region", "to-tidb", "other-region", "mine", "tidb", "conditional", "none", connectedName,
+	"pending", "approved", "wrong-region", "to-tidb", "other-region", "mine", "tidb", "conditional", "none", "static", connectedName,
 }
 
 // networkBody is a virtual network with a subnet for endpoints and one for services.

@@ -20,6 +20,7 @@ var everydayCalls = withTiDBCloud([]step{
 	assume(assumption{statement: "TiDB Cloud rejects the validation of a missing endpoint with 400", optional: true, check: func(ctx context.Context, s *stage) error {
 		return wantStatus(s.validate(ctx, "missing", "10.90.0.9"), http.StatusBadRequest)
 	}}),
+	assume(assumption{statement: "the validation of a missing endpoint, which Connect sends first, does not blame the API key", check: validationSparesTheKey}),
 	assume(assumption{statement: "Connect returns an Active, approved endpoint with a host name", check: connect}),
 	assume(assumption{statement: "TiDB Cloud rejects the validation of a registered endpoint with 409", optional: true, check: func(ctx context.Context, s *stage) error {
 		if s.connected == nil {
@@ -29,6 +30,7 @@ var everydayCalls = withTiDBCloud([]step{
 	}}),
 	assume(assumption{statement: "a tag update keeps the endpoint's approval, IP address and registration", check: updateTags}),
 	assume(assumption{statement: "Disconnect removes the endpoint from both clouds", check: disconnect}),
+	assume(assumption{statement: "Azure gives a static IP address to an endpoint of TiDB Cloud's service", optional: true, check: connectWithStaticAddress}),
 })
 
 const connectedName = "connected"
@@ -63,6 +65,29 @@ func projectsCoverTheCluster(ctx context.Context, s *stage) error {
 		return errors.New("no listed project contains the cluster")
 	}
 	return nil
+}
+
+// validationSparesTheKey fails only for the responses that stop Connect before it creates anything.
+func validationSparesTheKey(ctx context.Context, s *stage) error {
+	err := s.validate(ctx, "missing", "10.90.0.9")
+	status, code := statusOf(err)
+	s.log("          observed: %d %s", status, code)
+	if status == http.StatusUnauthorized || code == "49900003" {
+		return err
+	}
+	return nil
+}
+
+// connectWithStaticAddress tries what Microsoft lists as unsupported for third-party services.
+func connectWithStaticAddress(ctx context.Context, s *stage) error {
+	spec := s.spec()
+	spec.EndpointID, spec.PrivateIPAddress = s.id("static"), "10.90.0.50"
+	connected, err := s.endpoints.Connect(ctx, spec, nil)
+	if err == nil && connected.Snapshot().PrivateIPAddress != spec.PrivateIPAddress {
+		err = fmt.Errorf("the endpoint has the address %s", connected.Snapshot().PrivateIPAddress)
+	}
+	spec.PrivateIPAddress = ""
+	return errors.Join(err, s.endpoints.Disconnect(ctx, spec, nil))
 }
 
 func connect(ctx context.Context, s *stage) error {
