@@ -31,7 +31,8 @@ type PrivateEndpointParameters struct {
 	// endpoint's own name.
 	ConnectionName string
 	// PrivateIPAddress is a free IPv4 address of the subnet; "" lets Azure choose
-	// the lowest free one. White space around the address is ignored.
+	// the lowest free one. White space around the address is ignored. Microsoft lists static
+	// addresses as unsupported for third-party Private Link services (documented).
 	PrivateIPAddress string
 	// CustomNetworkInterfaceName names the endpoint's network interface; "" means
 	// "<endpoint>.nic.<guid>".

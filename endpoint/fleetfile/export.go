@@ -22,6 +22,9 @@ type ExportOptions struct {
 // Export returns a file without a name that describes the connected endpoints, including their current IP
 // addresses. Applying it changes nothing. To prune with it, set a name and apply it with [PlanOptions].Adopt.
 //
+// An endpoint that the file re-creates gets its address as a static one, with the risk that
+// [endpoint.Spec].PrivateIPAddress describes. To let Azure choose, delete the "ip" fields from the file.
+//
 // If something cannot be read, Export returns the other endpoints together with an error. Do not prune with
 // such a file.
 func Export(ctx context.Context, client *endpoint.Client, options *ExportOptions) (*File, error) {

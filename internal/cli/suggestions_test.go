@@ -41,7 +41,9 @@ var brokenStates = map[string]func(s specTest, spec endpoint.Spec) endpoint.Spec
 	},
 	"deleted in Azure": func(s specTest, spec endpoint.Spec) endpoint.Spec {
 		breakWith(deleteOrdersInAzure)(s, spec)
-		return withoutFields(spec, specFields(locationFields, []string{"PrivateIPAddress"})...)
+		spec = withoutFields(spec, specFields(locationFields)...)
+		spec.PrivateIPAddress = "10.0.0.4" // nothing shows that the old address was static
+		return spec
 	},
 	"deleted in Azure and address taken": func(s specTest, spec endpoint.Spec) endpoint.Spec {
 		breakWith(deleteOrdersInAzure+`> api PUT /subscriptions/$SUB/resourceGroups/network/providers/Microsoft.Network/networkInterfaces/vm `+

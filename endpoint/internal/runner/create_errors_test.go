@@ -18,6 +18,10 @@ import (
 func creators() map[string]func(context.Context, *fixture.Clouds) error {
 	calls := fixture.Connectors()
 	delete(calls, "Plan")
+	calls["four steps"] = func(ctx context.Context, w *fixture.Clouds) error {
+		_, err := fixture.TakeSteps(ctx, w.Client, w.Spec)
+		return err
+	}
 	calls["StepFleet"] = func(ctx context.Context, w *fixture.Clouds) error {
 		fleet := new(endpoint.Fleet)
 		if err := fleet.Set(w.Spec); err != nil {

@@ -92,8 +92,8 @@ func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
 		{404, `<html>Not found</html>`}:                                            "",
 	} {
 		for caller, connect := range creators() {
-			if caller == "CreateEndpoint" && want != "" {
-				continue // another team may accept the endpoint
+			if caller == "four steps" {
+				continue // they validate only when Verify asks for it
 			}
 			synctest.Test(t, func(t *testing.T) {
 				w := form.respondTo(t, isRoleCheck)

@@ -56,7 +56,15 @@ func (s Suggester) read(ctx context.Context, typed endpoint.Spec) base.Suggestio
 	if err != nil {
 		return base.Suggestion{}
 	}
-	return s.fix(ctx, merged(typed, found.Endpoint.FullSpec()), found)
+	existing := found.Endpoint.FullSpec()
+	stored, err := s.session.Azure.GetPrivateEndpoint(ctx, existing.EndpointID, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	if err != nil && found.Endpoint.Snapshot().ProvisioningState != "" {
+		return base.Suggestion{}
+	}
+	if !stored.StaticIPAddress {
+		existing.PrivateIPAddress = "" // Azure may reject a static address after the old endpoint is deleted
+	}
+	return s.fix(ctx, merged(typed, existing), found)
 }
 
 // fix returns the command that makes an endpoint work, with the settings in spec.
@@ -69,7 +77,7 @@ func (s Suggester) fix(ctx context.Context, spec endpoint.Spec, found endpoint.L
 	case found.State == endpoint.StateOtherService:
 		return s.move(ctx, spec, found)
 	case e.ProvisioningState == "":
-		return s.restore(ctx, spec)
+		return s.restore(ctx, spec, e.Connection.PrivateIPAddress)
 	case found.State == endpoint.StateUnregistered, found.State == endpoint.StateDiscovered:
 		return base.Suggestion{Purpose: "To finish connecting the endpoint", Command: s.connect(found.Endpoint.Spec())}
 	case recreatedInAzure && e.PrivateIPAddress == e.Connection.PrivateIPAddress:
@@ -99,19 +107,24 @@ func (s Suggester) reconnect(spec endpoint.Spec, found endpoint.Listed) base.Sug
 	}
 }
 
-// restore returns the command for an endpoint that was deleted in Azure. Only its IP address is still known.
-func (s Suggester) restore(ctx context.Context, spec endpoint.Spec) base.Suggestion {
+// restore returns the command for an endpoint that was deleted in Azure. Only its registered IP address is
+// still known, but not whether that address was static.
+func (s Suggester) restore(ctx context.Context, spec endpoint.Spec, registered string) base.Suggestion {
 	spec.MaxReplacements = 1
 	purpose := "Azure no longer has the endpoint's settings, so add any --nic, --tag and --asg flags that it needs. "
-	subnet, inside := s.subnetOfAddress(ctx, spec)
+	address := cmp.Or(spec.PrivateIPAddress, registered)
+	subnet, inside := s.subnetOfAddress(ctx, spec, address)
 	if inside {
 		spec.SubnetID = subnet
-		if free, err := s.session.Azure.GetIPAddressAvailability(ctx, subnet, spec.PrivateIPAddress, nil); err == nil && !free {
-			purpose += "The command deletes the old host name, which still works if another endpoint of the cluster now has " + spec.PrivateIPAddress + ". "
-			spec.PrivateIPAddress = ""
+		if free, err := s.session.Azure.GetIPAddressAvailability(ctx, subnet, address, nil); err == nil && !free {
+			purpose += "The command deletes the old host name, which still works if another endpoint of the cluster now has " + address + ". "
+			spec.PrivateIPAddress, address = "", ""
 		}
 	} else if spec.SubnetID.Name != "" {
-		spec.PrivateIPAddress = ""
+		spec.PrivateIPAddress, address = "", ""
+	}
+	if address != "" && spec.PrivateIPAddress == "" {
+		purpose += "If its IP address was static, add --ip " + address + ". "
 	}
 	if spec.SubnetID.Name == "" {
 		purpose += "Replace " + subnetPlaceholder + " with the resource ID of its subnet. "
@@ -119,15 +132,15 @@ func (s Suggester) restore(ctx context.Context, spec endpoint.Spec) base.Suggest
 	return base.Suggestion{Purpose: purpose + "To re-create the endpoint", Command: s.connect(spec)}
 }
 
-// subnetOfAddress returns the spec's subnet, or else the default subnet, and reports whether it contains the
-// spec's IP address. If the subnet cannot be read, only the spec's subnet is trusted.
-func (s Suggester) subnetOfAddress(ctx context.Context, spec endpoint.Spec) (_ privatelink.SubnetID, inside bool) {
+// subnetOfAddress returns the spec's subnet, or else the default subnet, and reports whether it contains an
+// IP address. If the subnet cannot be read, only the spec's subnet is trusted.
+func (s Suggester) subnetOfAddress(ctx context.Context, spec endpoint.Spec, text string) (_ privatelink.SubnetID, inside bool) {
 	fallback, _ := locate.Names{}.SubnetID(s.session.Defaults, s.session.Defaults.Subnet) // GetSubnet validates it
 	subnet, err := s.session.Azure.GetSubnet(ctx, cmp.Or(spec.SubnetID, fallback), nil)
 	if err != nil {
 		return spec.SubnetID, spec.SubnetID.Name != ""
 	}
-	address, _ := netip.ParseAddr(spec.PrivateIPAddress) // no prefix contains the zero value
+	address, _ := netip.ParseAddr(text) // no prefix contains the zero value
 	return subnet.ID, slices.ContainsFunc(subnet.AddressPrefixes, func(text string) bool {
 		prefix, err := netip.ParsePrefix(text)
 		return err == nil && prefix.Contains(address)
