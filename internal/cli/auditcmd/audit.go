@@ -127,7 +127,7 @@ remains because it was skipped or because you passed --dry-run.`,
 			if err == nil && deletion.on && deletion.mayBeHalfDeleted(audit) {
 				audit, err = auditLater(ctx, s, scope, interval)
 			}
-			if audit == nil {
+			if audit == nil || err != nil && pipeline.Ended(ctx) != nil {
 				return nil, err
 			}
 			audit = s.Words.Audit(audit)

@@ -1,9 +1,12 @@
 package problem
 
 import (
+	"context"
+	"errors"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // View is what went wrong with one of many; all fields are "" if nothing did.
@@ -25,7 +28,11 @@ func (w Words) Failure(err error) View {
 			remedies = append(remedies, p.Remedy)
 		}
 	}
-	return View{strings.Join(texts, "; "), strings.Join(remedies, "; "), Code(err)}
+	code := Code(err)
+	if errors.Is(err, pipeline.ErrCannotWait) && errors.Is(err, context.DeadlineExceeded) {
+		code = endpoint.CodeTimeout // as if the command had waited for its timeout
+	}
+	return View{strings.Join(texts, "; "), strings.Join(remedies, "; "), code}
 }
 
 // String returns the error and the remedy in one line.

@@ -13,3 +13,11 @@
     inspect prints an error and no report.
   cases: ['* throttled: inspect * --timeout *']
   changes: ['exit: 3 -> 4', 'stdout: {*} -> ""']
+
+- reason: An entry that a pause keeps from finishing has timed out, like the command.
+  cases: ['* throttled: fleet *']
+  changes: ['stdout.endpoints[*].code: "RateLimited" -> "Timeout"']
+
+- reason: An empty list of findings looked like a clean audit. As after any other timeout, audit prints no result.
+  cases: ['* throttled: audit *']
+  changes: ['stdout: {*} -> ""']
