@@ -121,9 +121,11 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 		user = []string{"--user=root"} // it refuses to be root by accident only
 	}
 	// At startup, MariaDB deletes all temporary tables in this directory, even those of another server.
-	tmpdir := "--tmpdir=" + folder
-	install := append([]string{"--no-defaults", "--datadir=" + data, tmpdir, "--auth-root-authentication-method=normal"}, user...)
-	if out, err := exec.CommandContext(t.Context(), "mariadb-install-db", install...).CombinedOutput(); err != nil {
+	// mariadb-install-db would split paths at spaces if it got the flags --tmpdir or --user.
+	variables := append(os.Environ(), "TMPDIR="+folder)
+	install := exec.CommandContext(t.Context(), "mariadb-install-db", "--no-defaults", "--datadir="+data, "--auth-root-authentication-method=normal")
+	install.Env = variables
+	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("mariadb-install-db: %v\n%s", err, out)
 	}
 	_, port, err := net.SplitHostPort(address)
@@ -131,12 +133,12 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 		t.Fatal(err)
 	}
 	server := exec.Command("mariadbd", append([]string{
-		"--no-defaults", "--datadir=" + data, tmpdir, "--socket=" + socket, "--pid-file=" + filepath.Join(folder, "pid"),
+		"--no-defaults", "--datadir=" + data, "--socket=" + socket, "--pid-file=" + filepath.Join(folder, "pid"),
 		"--bind-address=127.0.0.1", "--port=" + port, "--skip-name-resolve",
 		"--ssl-cert=" + env["PRIVATELINKSIM_SERVER_CERT"], "--ssl-key=" + env["PRIVATELINKSIM_SERVER_KEY"],
 	}, user...)...)
 	var log bytes.Buffer
-	server.Stdout, server.Stderr = &log, &log
+	server.Env, server.Stdout, server.Stderr = variables, &log, &log
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}

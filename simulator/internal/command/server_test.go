@@ -187,6 +187,12 @@ func TestStateFile(t *testing.T) {
 	}
 }
 
+// curlFlags returns the flags with which curl reaches and trusts a server. On Windows, curl would
+// otherwise reject the CA because it has no revocation list.
+func curlFlags(env map[string]string) []string {
+	return []string{"-sS", "--noproxy", "127.0.0.1", "--cacert", env["SSL_CERT_FILE"], "--ssl-no-revoke"}
+}
+
 // TestCurl calls every operation of TiDB Cloud as any program might that speaks
 // HTTP Digest.
 func TestCurl(t *testing.T) {
@@ -236,8 +242,8 @@ func TestCurl(t *testing.T) {
 		{"GET", cluster + "/auditLogConfig", "", "501"},
 		{"DELETE", cluster, "", "200"},
 	} {
-		args := []string{"-sS", "-w", "\n%{http_code}", "--cacert", env["SSL_CERT_FILE"], "--digest",
-			"-u", env["TIDBCLOUD_PUBLIC_KEY"] + ":" + env["TIDBCLOUD_PRIVATE_KEY"], "-X", test.method}
+		args := append(curlFlags(env), "-w", "\n%{http_code}", "--digest",
+			"-u", env["TIDBCLOUD_PUBLIC_KEY"] + ":" + env["TIDBCLOUD_PRIVATE_KEY"], "-X", test.method)
 		if test.body != "" {
 			args = append(args, "-H", "Content-Type: application/json", "-d", test.body)
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -140,7 +141,7 @@ func TestControlByPrograms(t *testing.T) {
 		{"-d", `{"duration":"5m"}`, base + "/_sim/clock/advance"}, {"--json", `{"duration":"5m"}`, base + "/_sim/clock/advance"},
 		{"-X", "POST", base + "/_sim/reset"}, {"-d", "", base + "/_sim/reset"}, {base + "/_sim/state"}, {"-X", "DELETE", base + "/_sim/faults"},
 	} {
-		out, err := exec.CommandContext(t.Context(), curl, append([]string{"-sS", "-f", "--cacert", env["SSL_CERT_FILE"]}, args...)...).CombinedOutput()
+		out, err := exec.CommandContext(t.Context(), curl, slices.Concat(curlFlags(env), []string{"-f"}, args)...).CombinedOutput()
 		if err != nil {
 			t.Errorf("curl %q: %v %s", args, err, out)
 		}
