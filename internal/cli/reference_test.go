@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,9 +22,11 @@ func TestReference(t *testing.T) {
 	t.Parallel()
 	var b strings.Builder
 	b.WriteString(referenceIntroduction)
-	for _, c := range commands() {
+	all := commands()
+	connect := helpOf(all[slices.IndexFunc(all, func(c *cobra.Command) bool { return c.Name() == "connect" })])
+	for _, c := range all {
 		if !builtIn(c) || c.Name() == "completion" {
-			writeReference(&b, c)
+			writeReference(t, &b, c, connect)
 		}
 	}
 	golden(t, filepath.Join("..", "..", "..", "docs", "reference", "cli-reference.md"), b.String())
@@ -55,7 +58,9 @@ func TestJSONReference(t *testing.T) {
 	}
 }
 
-func writeReference(b *strings.Builder, c *cobra.Command) {
+// writeReference writes the section of one command. It does not repeat the flags in the help of connect.
+func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, connect helpPage) {
+	t.Helper()
 	page := helpOf(c)
 	fmt.Fprintf(b, "\n## %s\n\n%s\n\n```text\n%s\n```\n\nExamples:\n\n```shell\n%s\n```\n", c.CommandPath(), markdown(page.summary), page.usage, unindented(page.examples))
 	writeMarkdownTable(b, page.commands, func(command string) string {
@@ -81,11 +86,56 @@ func writeReference(b *strings.Builder, c *cobra.Command) {
 		if !c.HasParent() && table.column == "Flag" {
 			table.title = "Global flags"
 		}
+		if link, ok := tablesOnOtherPages[table.title]; ok {
+			writeLinkToTable(t, b, table, link)
+			continue
+		}
 		if !c.HasParent() || table.column != "Flag" {
 			fmt.Fprintf(b, "\n### %s\n", table.title)
 		}
+		var shared []string
+		if c.Name() != "connect" {
+			table.rows, shared = withoutRowsOf(connect, table.rows)
+		}
 		writeMarkdownTable(b, table, func(term string) string { return "`" + strings.TrimSpace(term) + "`" })
+		if len(shared) > 0 {
+			fmt.Fprintf(b, "\nFlags shared with [`connect`](#tidbprivatelink-connect): %s\n", strings.Join(shared, ", "))
+		}
 	}
+}
+
+// withoutRowsOf removes the rows that a page also has, and returns their names as Markdown.
+func withoutRowsOf(page helpPage, rows [][2]string) (own [][2]string, shared []string) {
+	for _, row := range rows {
+		if slices.ContainsFunc(page.tables, func(table helpTable) bool { return slices.Contains(table.rows, row) }) {
+			shared = append(shared, "`"+literal.FindString(row[0])+"`")
+		} else {
+			own = append(own, row)
+		}
+	}
+	return own, shared
+}
+
+// tablesOnOtherPages maps the title of a table in the help to the section of the manual that covers it.
+var tablesOnOtherPages = map[string]string{
+	"Environment variables": "environment.md#read-by-the-cli",
+	"Fleet file fields":     "../fleets/file.md#fields",
+}
+
+// writeLinkToTable writes a link instead of a table, and checks that the linked page has each of its terms.
+func writeLinkToTable(t *testing.T, b *strings.Builder, table helpTable, link string) {
+	t.Helper()
+	file, _, _ := strings.Cut(link, "#")
+	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range table.rows {
+		if !strings.Contains(string(page), "| `"+row[0]+"` |") {
+			t.Errorf("%s has no row for %s", file, row[0])
+		}
+	}
+	fmt.Fprintf(b, "\nSee [%s](%s).\n", table.title, link)
 }
 
 func writeMarkdownTable(b *strings.Builder, table helpTable, term func(string) string) {

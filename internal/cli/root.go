@@ -40,7 +40,7 @@ keep the simulator state between commands, and --scenario to start from your own
 and endpoints.
 
 Results are printed to stdout. Progress, prompts and errors are printed to stderr. On a terminal,
-tables are shortened to fit. Piped output always has full resource IDs.`,
+tables are shortened to fit. Piped output is not shortened.`,
 		Example:      base.ExampleText([]string{`connect orders --cluster prod --subnet "$SUBNET_ID"`, "connect orders --simulator"}),
 		Version:      version.Command(),
 		SilenceUsage: true, SilenceErrors: true,
