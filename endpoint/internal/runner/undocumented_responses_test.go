@@ -92,11 +92,15 @@ func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
 		{404, `<html>Not found</html>`}:                                            "",
 	} {
 		for caller, connect := range creators() {
-			if caller == "four steps" {
-				continue // they validate only when Verify asks for it
+			if caller == "four steps" && want != "" {
+				continue // another team may accept the endpoint, so they create it anyway
 			}
 			synctest.Test(t, func(t *testing.T) {
-				w := form.respondTo(t, isRoleCheck)
+				var created atomic.Bool
+				w := form.respondTo(t, func(r *http.Request) bool {
+					created.CompareAndSwap(false, r.Method == http.MethodPut)
+					return isRoleCheck(r) && !created.Load()
+				})
 				err := connect(t.Context(), w)
 				if endpoint.CodeOf(err) != want || (w.Writes(0) == 0) != (want != "") {
 					t.Errorf("%s, %v: got %v after %d writes, want code %q", caller, form, err, w.Writes(0), want)
