@@ -28,7 +28,7 @@ func run(ctx context.Context, sim *simulator.Simulator, out io.Writer) error {
 		return err
 	}
 
-	say("Step 1  Select a cluster: %s", cluster.ClusterID)
+	say("Step 1  Pick a cluster and get its endpoint service: %s", cluster.ClusterID)
 	service, err := client.Service(ctx, endpoint.NodeGroupID{Cluster: cluster.ClusterID}, nil)
 	if err != nil {
 		return err
