@@ -82,6 +82,10 @@ func row(t *testing.T, s subject, c condition) string {
 		got := call.ask(scene, ctx)
 		cancel()
 		line += "\t" + got.String()
+		broken := s.code == endpoint.CodeUnusable && (c.code == "" || c.code == endpoint.CodeClusterPaused)
+		if (call.name == "Inspect" || call.name == "Verify") && broken && !slices.Contains(got.codes, s.code) {
+			t.Errorf("%s reports %v, but the endpoint must be replaced", call.name, got)
+		}
 		for _, rule := range rules {
 			if !rule.holds(s, c, got) {
 				t.Errorf("%s reports %v, but %s", call.name, got, rule.text)
