@@ -86,7 +86,7 @@ func (c FailedCheck) cloudsDisagree() bool {
 	case !c.listed() && c.Service.ClusterState != "" && c.Service.ClusterState != tidbcloud.ClusterStateActive:
 		return false // the cluster explains why TiDB Cloud rejects the endpoint
 	}
-	return c.oneCloudLags() || v.Targets && e.PrivateIPAddress == ""
+	return c.oneCloudLags() || v.Targets && e.PrivateIPAddress == "" && !c.AddressDenied
 }
 
 // Confirmed reports whether the failure is real, given how long every read has shown it. FailFast accepts a

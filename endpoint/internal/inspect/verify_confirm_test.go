@@ -88,6 +88,15 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 			defer func() { fixture.Check(t, w.Client.Disconnect(t.Context(), w.Spec, nil)) }()
 			return w.Connect(t)
 		}, want: endpoint.ErrNotFound},
+		"registered, network interface denied":                {prepare: interfaceDenied},
+		"registered, network interface denied, right address": {prepare: interfaceDenied, address: "10.0.0.4"},
+		"registered, network interface denied, wrong address": {prepare: interfaceDenied, address: "10.0.0.99", want: endpoint.ErrMismatch},
+		"leftover at another cluster": {prepare: func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
+			w.Connect(t)
+			w.DeleteInAzure(t, true)
+			w.Spec.NodeGroup.Cluster = w.Sim.AddCluster(simulator.Cluster{}).ClusterID
+			return w.Create(t)
+		}},
 		"still being provisioned": {prepare: beingProvisioned, want: endpoint.CodeNotReady, temporary: true},
 		"read before it had an address": {prepare: func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
 			defer time.Sleep(time.Hour)
@@ -147,6 +156,12 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 			})
 		})
 	}
+}
+
+func interfaceDenied(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
+	path := w.Connect(t).Snapshot().NetworkInterfaceID
+	fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Path: path, Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1}))
+	return w.Create(t)
 }
 
 func beingProvisioned(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
