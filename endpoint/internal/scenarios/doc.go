@@ -2,9 +2,9 @@
 // against what the simulated clouds really contain.
 //
 // A script has slow responses, other teams that reuse endpoint names, changing specs and tags, crashes
-// and restarts. Five drivers run each script and must agree: a fleet in memory, a fleet that a new
-// client reloads at every step, single calls of Connect and Disconnect, Reconcile with Disconnect, and
-// Reconcile with ReconcileDisconnect.
+// and restarts. Six drivers run each script and must agree: a fleet in memory, a fleet that a new
+// client reloads at every step, single calls of Connect and Disconnect, the four steps with Disconnect,
+// Reconcile with Disconnect, and Reconcile with ReconcileDisconnect.
 //
 //	go test ./endpoint/internal/scenarios -first 1 -seeds 2000
 //

@@ -24,6 +24,9 @@ type slot struct {
 	// loose means that drivers may differ from now on, unfinished that the program was stopped in the last round.
 	loose, unfinished bool
 
+	kept    *endpoint.Endpoint // by the steps driver, from an earlier round
+	keptFor want
+
 	err  error
 	host string // if the program was told that the endpoint is ready
 }
@@ -34,7 +37,7 @@ type driver interface {
 	work(ctx context.Context)
 }
 
-var drivers = []string{"memory", "reloaded", "calls", "reconcile", "finalizer"}
+var drivers = []string{"memory", "reloaded", "calls", "steps", "reconcile", "finalizer"}
 
 func newDriver(w *testbed) driver {
 	if w.driver == "memory" || w.driver == "reloaded" {
@@ -145,7 +148,11 @@ func (d *singleDriver) work(ctx context.Context) {
 				}
 				d.locked(func() { s.old, d.states[s.name] = nil, "" })
 			}
-			if s.want != nil {
+			switch {
+			case s.want == nil:
+			case d.driver == "steps":
+				s.host, s.err = d.takeSteps(ctx, s)
+			default:
 				s.host, s.err = d.connect(ctx, d.spec(s.name, *s.want), &d.states[s.name])
 			}
 		})
@@ -154,7 +161,7 @@ func (d *singleDriver) work(ctx context.Context) {
 }
 
 func (d *singleDriver) connect(ctx context.Context, spec endpoint.Spec, state *string) (host string, err error) {
-	if d.driver != "calls" {
+	if !d.blocking() {
 		return d.reconcile(ctx, (*endpoint.Client).Reconcile, spec, state)
 	}
 	ep, err := d.process().Connect(ctx, spec, nil)
@@ -171,6 +178,9 @@ func (d *singleDriver) disconnect(ctx context.Context, spec endpoint.Spec, state
 	}
 	return d.process().Disconnect(ctx, spec, nil)
 }
+
+// blocking reports whether the driver connects without a saved state.
+func (w *testbed) blocking() bool { return w.driver == "calls" || w.driver == "steps" }
 
 // reconcileMethod is Reconcile or ReconcileDisconnect.
 type reconcileMethod func(*endpoint.Client, context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)

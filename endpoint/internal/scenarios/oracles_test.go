@@ -229,6 +229,9 @@ func compare(outcomes [][][]outcome) []failure {
 					class += " -"
 					continue
 				}
+				if drivers[d] == "steps" && sameCause(outcomes[d-1][at][name].err, o.err) {
+					o.kind = outcomes[d-1][at][name].kind
+				}
 				class, different[o.clouds+o.kind] = class+" "+o.kind, true
 				detail += fmt.Sprintf("\n    %s: %s; %v", drivers[d], o.clouds, o.err)
 			}

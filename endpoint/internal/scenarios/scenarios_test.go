@@ -215,7 +215,7 @@ func (w *testbed) pass(d driver, events, racing []event) {
 		// The spec has moved on, and so has the endpoint. A fleet knows more of that than a single call.
 		moved := s.had != nil && next != nil && (next.Target != s.had.Target || next.Subnet != s.had.Subnet) && !t.fits(s.had)
 		// A process that has not seen the old endpoint cannot tell a new endpoint at the same address from a stale read.
-		unknowable := t.madeAgain() && t.listed[t.target].PrivateIPAddress == t.PrivateIPAddress && (w.driver == "calls" || s.hadID != t.listed[t.target].ID)
+		unknowable := t.madeAgain() && t.listed[t.target].PrivateIPAddress == t.PrivateIPAddress && (w.blocking() || s.hadID != t.listed[t.target].ID)
 		w.locked(func() {
 			s.loose, s.listed = s.loose || moved || unknowable, t.exists() && t.listed[t.target].State != ""
 		})
