@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -42,8 +43,11 @@ func subnetCapacity(subnet privatelink.Subnet) capacity {
 	return capacity{known: usable > 0, free: max(0, usable-int64(subnet.AddressesInUse))}
 }
 
+// networkCapacity is unknown for High Scale, which a virtual network has only if it opts in (documented).
 func networkCapacity(subnet privatelink.Subnet) capacity {
-	return capacity{known: strings.EqualFold(subnet.VirtualNetworkPolicies, "Disabled"), free: int64(maxNetworkEndpoints - subnet.VirtualNetworkEndpoints)}
+	read := subnet.ID.Name != ""
+	standard := strings.EqualFold(cmp.Or(subnet.VirtualNetworkPolicies, "Disabled"), "Disabled")
+	return capacity{known: read && standard, free: int64(maxNetworkEndpoints - subnet.VirtualNetworkEndpoints)}
 }
 
 // addsEndpoint reports whether a plan needs room. A repair keeps its address, and a replacement frees one first.

@@ -117,7 +117,8 @@ func TestPlansWarnOfAFullVirtualNetwork(t *testing.T) {
 		"one too many":  {existing: 998, added: 3, policies: `"Disabled"`, all: problem},
 		"already full":  {existing: 1000, added: 1, policies: `"Disabled"`, single: problem, all: problem},
 		"High Scale":    {existing: 1000, added: 1, policies: `"Basic"`},
-		"unknown scale": {existing: 1000, added: 1, policies: `null`},
+		"unknown scale": {existing: 1000, added: 1, policies: `"Premium"`},
+		"never set":     {existing: 1000, added: 1, policies: `null`, single: problem, all: problem},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
