@@ -78,15 +78,19 @@ func (a addresses) useOf(registration model.Connection) hostUse {
 // mayReachCluster reports whether an endpoint carries traffic to a cluster, or may soon.
 func (a addresses) mayReachCluster(c *candidate) bool {
 	accepting := slices.ContainsFunc(c.listed, func(l model.Connection) bool { return l.Status == model.StatusPending })
+	atUnknownService := slices.ContainsFunc(c.listed, func(l model.Connection) bool { return !a.services[l.NodeGroup].Identified() })
 	switch {
 	case accepting:
 		return true // Azure's reads can lag behind a recent acceptance
 	case c.missing, c.dead():
 		return false
-	case len(c.listed) > 0, len(c.azure.Connections) == 0:
-		return true
 	}
-	return slices.ContainsFunc(c.azure.Connections, func(connection privatelink.Connection) bool {
+	return atUnknownService || !a.connectsElsewhere(c)
+}
+
+// connectsElsewhere reports whether Azure shows that none of an endpoint's live connections is to TiDB Cloud.
+func (a addresses) connectsElsewhere(c *candidate) bool {
+	return len(c.azure.Connections) > 0 && !slices.ContainsFunc(c.azure.Connections, func(connection privatelink.Connection) bool {
 		return !model.Dead(connection.Status) && a.mayBeCluster(connection.ServiceID)
 	})
 }

@@ -32,6 +32,8 @@ func TestHostUse(t *testing.T) {
 	unread := privatelink.PrivateEndpoint{ID: id("next")}
 	failed := shown("next", "", cluster, privatelink.ConnectionStatusPending)
 	failed.azure.ProvisioningState = privatelink.ProvisioningStateFailed
+	atUnknownService := listed(shown("next", address, vendor, approved), model.StatusActive, elsewhere)
+	atUnknownService.listed[0].NodeGroup.ID = "unknown"
 	live, own := shown("next", address, cluster, approved), shown("Old", address, cluster, rejected)
 	unused, reaches, unknown := hostUse{}, hostUse{hostReachesCluster, "next"}, hostUse{addressUnknown, "next"}
 
@@ -50,7 +52,8 @@ func TestHostUse(t *testing.T) {
 		"storage account":               {endpoints: []candidate{shown("next", address, storage, approved)}, want: unused},
 		"alias":                         {endpoints: []candidate{shown("next", address, alias, approved)}, want: reaches},
 		"no target":                     {endpoints: []candidate{shown("next", address, "", approved)}, want: reaches},
-		"listed, unknown subscription":  {endpoints: []candidate{listed(shown("next", address, vendor, approved), model.StatusActive, elsewhere)}, want: reaches},
+		"another vendor, reused name":   {endpoints: []candidate{listed(shown("next", address, vendor, approved), model.StatusActive, address)}, want: unused},
+		"listed at an unknown service":  {endpoints: []candidate{atUnknownService}, want: reaches},
 		"registered, missing":           {endpoints: []candidate{listed(candidate{azure: unread, missing: true}, model.StatusActive, address)}, want: unused},
 		"being accepted, missing":       {endpoints: []candidate{listed(candidate{azure: unread, missing: true}, model.StatusPending, address)}, want: reaches},
 		"unreadable":                    {endpoints: []candidate{listed(candidate{azure: unread}, model.StatusActive, elsewhere)}, want: unknown},

@@ -92,7 +92,7 @@ func (s *survey) read(ctx context.Context, subscriptions []string, services *rem
 			s.listedNow[inventory.Key(e.ID)] = true
 		}
 	}
-	err = cmp.Or(err, s.readAddresses(ctx, subscriptions))
+	err = cmp.Or(err, s.readAddresses(ctx, subscriptions), s.readDisputedServices(ctx, services))
 	s.complete = err == nil
 	return err
 }
@@ -104,16 +104,37 @@ func (s *survey) readServices(ctx context.Context, reads *remote.Cache) error {
 		if _, read := s.services[group]; read {
 			continue
 		}
-		service, err := remote.Cached(reads, group, func() (*remote.Service, error) { return s.client.FindService(ctx, group) })
-		switch {
-		case errors.Is(err, failure.ErrNotFound): // its registrations are gone too
-			s.services[group] = model.ServiceSnapshot{}
-		case err != nil:
+		if err := s.readService(ctx, reads, group); err != nil {
 			return err
-		default:
-			s.services[group], s.projects[service.Project] = service.Snapshot(), true
 		}
 	}
+	return nil
+}
+
+// readDisputedServices reads the services that list an endpoint which seems to connect elsewhere. Either another
+// vendor's endpoint has reused the name, or TiDB Cloud has a subscription that is not known yet.
+func (s *survey) readDisputedServices(ctx context.Context, reads *remote.Cache) error {
+	for _, key := range slices.Sorted(maps.Keys(s.endpoints)) {
+		c := s.endpoints[key]
+		if c.dead() || !s.connectsElsewhere(c) {
+			continue
+		}
+		for _, listed := range c.listed {
+			if err := s.readService(ctx, reads, listed.NodeGroup); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *survey) readService(ctx context.Context, reads *remote.Cache, group model.NodeGroupID) error {
+	service, err := remote.Cached(reads, group, func() (*remote.Service, error) { return s.client.FindService(ctx, group) })
+	if err != nil {
+		s.services[group] = model.ServiceSnapshot{}
+		return ignoreNotFound(err)
+	}
+	s.services[group], s.projects[service.Project] = service.Snapshot(), true
 	return nil
 }
 

@@ -24,7 +24,7 @@ import (
 
 // TestCleanup deletes the findings of audits while a few names and IP addresses pass between three clusters and
 // another vendor. Findings are applied late, with faults and interruptions. Every host name that reached a cluster
-// before a cleanup must still reach it, and a final cleanup must leave nothing that is certainly unused.
+// before a cleanup must still reach it, and the final cleanups must leave nothing that is certainly unused.
 func TestCleanup(t *testing.T) {
 	testsize.SkipIfShort(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -39,7 +39,9 @@ func TestCleanup(t *testing.T) {
 					c.change(c.random.IntN(4))
 					c.clean(findings, c.disrupt())
 				}
-				c.clean(c.audit(c.clusters), time.Hour)
+				for range 2 { // the first may delete the endpoint that has a leftover's address
+					c.clean(c.audit(c.clusters), time.Hour)
+				}
 				c.wantNothingLeft()
 				deleted, revived = deleted+c.deleted, revived+c.revived
 			})
