@@ -17,6 +17,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -191,6 +192,26 @@ func TestPauseThatNoTimeoutCoversIsNoTimeout(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestPlanOutlivesAThrottledOptionalCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds, err := endpointtest.New(nil)
+		noError(t, err)
+		noError(t, clouds.Simulator.InjectFault(simulator.Fault{
+			Cloud: "tidbcloud", Method: http.MethodPost, Status: http.StatusTooManyRequests, RetryAfter: 50 * time.Second, Times: -1,
+		}))
+		ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
+		defer cancel()
+		file := &fleetfile.File{Endpoints: []fleetfile.Entry{
+			{Endpoint: "orders", Cluster: clouds.Spec.NodeGroup.Cluster, Subnet: clouds.Spec.SubnetID.String()},
+		}}
+		plan, err := fleetfile.NewPlan(ctx, clouds.Client, file, nil)
+		noError(t, err)
+		if got, want := plan.Summary, (fleetfile.Summary{Create: 1}); got != want {
+			t.Errorf("got the summary %+v, want %+v", got, want)
+		}
+	})
 }
 
 func TestContextEndsInTheClientsRateLimiter(t *testing.T) {

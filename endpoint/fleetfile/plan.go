@@ -3,6 +3,7 @@ package fleetfile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -127,11 +128,12 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 	run.FindObstacles(ctx)
 	entries, deletions := run.PlanEntries(ctx), run.PlanDeletions()
 	all := slices.Concat(entries, deletions)
-	if ended := pipeline.Ended(ctx); ended != nil {
-		var causes []error
-		for _, item := range all {
-			causes = append(causes, item.Err)
-		}
+	var causes []error
+	for _, item := range all {
+		causes = append(causes, item.Err)
+	}
+	// If only an optional check has given up on a pause, the plan is complete.
+	if ended := pipeline.Ended(ctx); ended != nil && (ctx.Err() != nil || errors.Is(errors.Join(causes...), ended)) {
 		return nil, pipeline.Interrupted(ctx, failure.Interrupted("plan fleet file", "", ended, causes...))
 	}
 	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: textsOf(run.Warnings())}
