@@ -1,7 +1,6 @@
 package regression
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -11,27 +10,63 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The fleet has re-created its endpoint when the spec gets another subnet, and one read misses the
-// new endpoint. Remove still deletes it.
-func TestRemoveAfterARecreationAndOneStaleRead(t *testing.T) {
+// The fleet creates an endpoint, and the member's subnet is then edited. One read misses the endpoint.
+// Remove still deletes it.
+func TestOneMissedReadKeepsTheClaimAfterAnEdit(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		fleet, changed := fleetOf(t, w.Spec), w.Spec
-		finish(t, w.Client, fleet)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+	recreated := func(w testbed, fleet *endpoint.Fleet, edited endpoint.Spec) {
+		finish(w.t, w.Client, fleet)
+		w.disconnect(w.Spec)
 		fleet.LookNow()
 		w.stepUntilCreating(fleet)
-		changed.SubnetID.Name = "mistyped"
-		check(t, fleet.Set(changed))
-		check(t, w.Simulator.InjectFault(simulator.Fault{
-			Method: http.MethodGet, Path: changed.EndpointID.String(), Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound",
-		}))
-		finish(t, w.Client, fleet)
-		fleet.Remove(changed.ID())
-		finish(t, w.Client, fleet)
-		w.wantNothingLeft()
-		wantNoMembers(t, fleet)
-	})
+		edited.SubnetID.Name = "mistyped"
+		check(w.t, fleet.Set(edited))
+	}
+	readOnce := func(w testbed, fleet *endpoint.Fleet, edited endpoint.Spec) {
+		stepOnce(w.t, w.clientWithLostCreations(), fleet)
+		if len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
+			w.t.Fatal("the step did not create the endpoint")
+		}
+		time.Sleep(5 * time.Minute)
+		edited.SubnetID.Name = "mistyped"
+		check(w.t, fleet.Set(edited))
+		time.Sleep(time.Until(stepOnce(w.t, w.Client, fleet)))
+		if fleet.Members()[0].Endpoint.NetworkInterfaceID == "" {
+			w.t.Fatal("the member has not read its endpoint")
+		}
+	}
+	readForMinutes := func(w testbed, fleet *endpoint.Fleet, edited endpoint.Spec) {
+		for client := w.clientWithLostCreations(); len(w.Simulator.Snapshot().PrivateEndpoints) == 0; {
+			time.Sleep(time.Until(stepOnce(w.t, client, fleet)))
+		}
+		edited.SubnetID = w.secondSubnet()
+		check(w.t, fleet.Set(edited))
+		finishSaved(w.t, w.Client, fleet)
+		time.Sleep(time.Hour)
+		fleet.LookNow()
+	}
+	for name, test := range map[string]struct {
+		history func(testbed, *endpoint.Fleet, endpoint.Spec)
+		run     func(*testing.T, *endpoint.Client, *endpoint.Fleet)
+		nic     string
+	}{
+		"re-creation":                          {recreated, finish, ""},
+		"lost creation, read once":             {readOnce, finish, ""},
+		"lost creation, read for minutes":      {readForMinutes, finishSaved, ""},
+		"lost creation, custom interface name": {readForMinutes, finishSaved, "orders-nic"},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.Spec.CustomNetworkInterfaceName = test.nic
+			fleet := fleetOf(t, w.Spec)
+			test.history(w, fleet, w.Spec)
+			w.missOnce(w.Spec)
+			test.run(t, w.Client, fleet)
+			fleet.Remove(w.Spec.EndpointID)
+			test.run(t, w.Client, fleet)
+			w.wantConnected(fleet, false)
+		})
+	}
 }
 
 // A member becomes ready while one response shows its service without a resource ID. Its endpoint is then
@@ -46,71 +81,54 @@ func TestMoveDeletesARegistrationAdoptedWithoutTheServiceID(t *testing.T) {
 		}
 		w.deleteInAzure(w.Spec.EndpointID)
 		moved, _ := w.another(simulator.Cluster{})
-		check(t, fleet.Set(moved))
-		finishSaved(t, w.Client, fleet)
-		check(t, fleet.Members()[0].Err)
-		fleet.Remove(moved.ID())
-		if finishSaved(t, w.Client, fleet); fleet.Len() > 0 {
-			t.Fatalf("the removal failed: %v", fleet.Members()[0].Err)
-		}
-		w.wantNothingLeft()
-		wantNoMembers(t, fleet)
+		w.wantMoveAndRemoveToLeaveNothing(fleet, moved)
 	})
 }
 
-// During one Azure outage, creations in two subnets get a server error. The fleet then sees for hours that
-// neither had an effect. A neighbor later uses the name in one of these subnets, and Remove spares it.
-func TestRemoveSparesANeighborAfterTwoCreationsWithoutEffect(t *testing.T) {
+// A member's creations get a server error, and the fleet sees for hours that they had no effect. A neighbor
+// then connects the name in a subnet in which a creation has failed. Remove spares that endpoint.
+func TestRemoveSparesANeighborAfterAConfirmedAbsence(t *testing.T) {
 	t.Parallel()
-	for name, third := range map[string]bool{"first subnet": false, "second subnet": true} {
+	const a, b, c = 0, 1, 2 // subnets
+	for name, test := range map[string]struct {
+		failedIn                         []int
+		checkedIn, neighborIn, removedIn int
+		nic                              string
+		replacements                     int
+		leftover                         bool // a former user of the name has left a registration
+	}{
+		"two creations, first subnet":  {failedIn: []int{a, b}, checkedIn: b, neighborIn: a, removedIn: b},
+		"two creations, second subnet": {failedIn: []int{a, b}, checkedIn: c, neighborIn: b, removedIn: c},
+		"custom interface name":        {failedIn: []int{a}, checkedIn: b, neighborIn: a, removedIn: b, nic: "tidb-nic"},
+		"same spec":                    {failedIn: []int{a}, checkedIn: a, neighborIn: a, removedIn: b},
+		"same spec, may be replaced":   {failedIn: []int{a}, checkedIn: a, neighborIn: a, removedIn: b, replacements: 1},
+		"same spec, over a leftover":   {failedIn: []int{a}, checkedIn: a, neighborIn: a, removedIn: b, replacements: 1, leftover: true},
+	} {
 		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			second, theirs := w.Spec, w.Spec
-			second.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
-			fleet := fleetOf(t, w.Spec)
-			w.failOneCreation(fleet)
-			check(t, fleet.Set(second))
-			w.failOneCreation(fleet)
-			if third {
-				last := w.Spec
-				last.SubnetID, theirs = w.subnet(simulator.VirtualNetwork{Name: "third", AddressPrefix: "10.9.0.0/16"}), second
-				check(t, fleet.Set(last))
+			if test.leftover {
+				w.leaveRegistration()
 			}
+			w.Spec.CustomNetworkInterfaceName, w.Spec.MaxReplacements = test.nic, test.replacements
+			specs := []endpoint.Spec{a: w.Spec, b: w.inAnotherNetwork(), c: w.Spec}
+			specs[c].SubnetID = w.subnet(simulator.VirtualNetwork{Name: "third", AddressPrefix: "10.8.0.0/16"})
+			fleet := new(endpoint.Fleet)
+			moveTo := func(subnet int) {
+				if fleet.Len() == 0 || !fleet.Members()[0].Spec.SubnetID.Equal(specs[subnet].SubnetID) {
+					check(t, fleet.Set(specs[subnet]))
+				}
+			}
+			for _, subnet := range test.failedIn {
+				moveTo(subnet)
+				w.failOneCreation(fleet)
+			}
+			moveTo(test.checkedIn)
 			w.seeNoEndpointForHours(fleet)
-			w.wantRemoveToSpare(fleet, w.connect(theirs))
+			theirs := w.connect(specs[test.neighborIn])
+			moveTo(test.removedIn)
+			w.wantRemoveToSpare(fleet, theirs)
 		})
 	}
-}
-
-// A creation gets a server error, and the fleet sees for hours that it had no effect. A neighbor then uses
-// the name in that subnet, and the member gets another subnet. Remove spares the neighbor's endpoint.
-func TestRemoveSparesANeighborAfterAnAbsenceConfirmedUnderTheSameSpec(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		fleet, changed := fleetOf(t, w.Spec), w.Spec
-		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
-		w.failOneCreation(fleet)
-		w.seeNoEndpointForHours(fleet)
-		theirs := w.connect(w.Spec)
-		check(t, fleet.Set(changed))
-		w.wantRemoveToSpare(fleet, theirs)
-	})
-}
-
-// A creation with a custom interface name gets a server error. The member gets another subnet, and sees for
-// hours that there is no endpoint. Remove spares a neighbor that follows the same naming convention.
-func TestRemoveSparesANeighborAfterAFailedCreationWithACustomInterface(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		spec := w.Spec
-		spec.CustomNetworkInterfaceName = spec.EndpointID.Name + "-nic"
-		fleet, changed := fleetOf(t, spec), spec
-		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.8.0.0/16"})
-		w.failOneCreation(fleet)
-		check(t, fleet.Set(changed))
-		w.seeNoEndpointForHours(fleet)
-		w.wantRemoveToSpare(fleet, w.connect(spec))
-	})
 }
 
 // A member finds a leftover registration, and Azure fails its creation with a custom network interface
@@ -137,10 +155,7 @@ func TestRemoveSparesANeighborAfterAFailedCreationOverALeftover(t *testing.T) {
 		}
 		theirs := w.connect(spec)
 		finishSaved(t, w.Client, fleet)
-		fleet.Remove(spec.ID())
-		finishSaved(t, w.Client, fleet)
-		w.wantWorking(theirs)
-		wantMembers(t, fleet, "tidb: removing Mismatch")
+		w.wantRemovalToFail(w.Client, fleet, theirs)
 	})
 }
 
@@ -168,9 +183,6 @@ func TestRemoveDuringACleanupReportsTheEndpointOfALostRecreation(t *testing.T) {
 
 		fleet.Remove(moved.ID())
 		finishSaved(t, w.Client, fleet)
-		if fleet.Len() == 0 {
-			t.Fatalf("the removal reported success, but %s remain", w.remains())
-		}
 		wantMembers(t, fleet, "tidb: removing Mismatch")
 		w.wantClouds("tidb: Pending ACTIVE")
 	})
@@ -193,32 +205,12 @@ func TestCleanupDoesNotReviveAnExpiredClaim(t *testing.T) {
 
 			w.createInAzure(w.Spec, service)
 			fleet.LookNow()
-			if finishSaved(t, w.Client, fleet); !errors.Is(fleet.Members()[0].Err, endpoint.ErrMismatch) {
-				t.Fatalf("the member has the error %v, want ErrMismatch", fleet.Members()[0].Err)
-			}
+			finishSaved(t, w.Client, fleet)
+			wantCode(t, fleet.Members()[0].Err, endpoint.CodeMismatch)
 			fleet.Remove(changed.EndpointID)
 			finishSaved(t, w.Client, fleet)
 			w.wantClouds(clouds)
 			wantMembers(t, fleet, "tidb: removing Mismatch")
-		})
-	}
-}
-
-// A member's creation has no effect, and hours of reads under the same spec show no endpoint. A neighbor
-// then connects the name in that subnet, and the member's spec moves to another subnet. Remove leaves
-// the neighbor's endpoint alone, whether or not the name had a leftover registration.
-func TestClaimOverALeftoverExpiresUnderTheSameSpec(t *testing.T) {
-	t.Parallel()
-	for _, leftover := range []bool{false, true} {
-		bubble(t, fmt.Sprint("leftover ", leftover), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			fleet, spec := w.fleetWithAFailedCreation(leftover)
-			w.seeNoEndpointForHours(fleet)
-
-			theirs := w.connect(spec)
-			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
-			check(t, fleet.Set(spec))
-			w.wantRemoveToSpare(fleet, theirs)
 		})
 	}
 }
@@ -246,48 +238,14 @@ func TestEndpointOfAnotherClusterEndsTheClaimOfAFailedCreation(t *testing.T) {
 			time.Sleep(time.Hour)
 			fleet.LookNow()
 			finishSaved(t, w.Client, fleet)
-			if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
-				t.Fatalf("the error is %v, want ErrMismatch", err)
-			}
-			check(t, w.process().Disconnect(t.Context(), first, nil))
+			wantCode(t, fleet.Members()[0].Err, endpoint.CodeMismatch)
+			w.disconnect(first)
 			time.Sleep(time.Hour)
 			theirs := w.connect(w.Spec)
 
 			check(t, fleet.Set(changed))
 			finishSaved(t, w.Client, fleet)
-			fleet.Remove(changed.ID())
-			finishSaved(t, w.Client, fleet)
-			w.wantWorking(theirs)
-			wantMembers(t, fleet, "tidb: removing Mismatch")
-		})
-	}
-}
-
-// The response to a creation is lost, and the member's subnet is then edited. Reads show the member's
-// endpoint for minutes, until one read misses it. Remove must still delete the endpoint, whether or not
-// its network interface has a custom name.
-func TestOneMissedReadKeepsTheClaimOfAnEndpointWithACustomInterface(t *testing.T) {
-	t.Parallel()
-	for _, name := range []string{"", "orders-nic"} {
-		bubble(t, fmt.Sprintf("interface %q", name), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			spec := w.Spec
-			spec.CustomNetworkInterfaceName = name
-			fleet, client := fleetOf(t, spec), w.clientWithLostCreations()
-			for len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
-				time.Sleep(time.Until(stepOnce(t, client, fleet)))
-			}
-			spec.SubnetID = w.secondSubnet()
-			check(t, fleet.Set(spec))
-			finishSaved(t, w.Client, fleet)
-			time.Sleep(time.Hour)
-			w.missOnce(spec)
-			fleet.LookNow()
-			finishSaved(t, w.Client, fleet)
-			fleet.Remove(spec.EndpointID)
-			finishSaved(t, w.Client, fleet)
-			w.wantNothingLeft()
-			wantNoMembers(t, fleet)
+			w.wantRemovalToFail(w.Client, fleet, theirs)
 		})
 	}
 }
@@ -337,10 +295,7 @@ func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
 					check(t, fleet.Set(w.Spec))
 				}
 				check(t, fleet.Set(corrected))
-				fleet.Remove(corrected.ID())
-				finishSaved(t, w.Client, fleet)
-				w.wantWorking(theirs)
-				wantMembers(t, fleet, "tidb: removing Mismatch")
+				w.wantRemovalToFail(w.Client, fleet, theirs)
 			})
 		}
 	}
@@ -369,13 +324,8 @@ func TestRemoveForgetsTheSpecOfARemovalThatWasCanceledTwice(t *testing.T) {
 			time.Sleep(24 * time.Hour)
 			theirs := w.connect(w.Spec)
 			w.checkHourly(fleet)
-			if m := fleet.Members()[0]; m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
-				t.Fatalf("the member does not reject the neighbor's endpoint: %v", m.Err)
-			}
-			fleet.Remove(w.Spec.EndpointID)
-			finishSaved(t, w.process(), fleet)
-			w.wantWorking(theirs)
-			wantMembers(t, fleet, "tidb: removing Mismatch")
+			wantMembers(t, fleet, "tidb: Mismatch")
+			w.wantRemovalToFail(w.process(), fleet, theirs)
 		})
 	}
 }
@@ -392,9 +342,7 @@ func TestDriftCheckDoesNotReviveARemovalAfterFailedPreflights(t *testing.T) {
 		fleet.Remove(w.Spec.EndpointID)
 		check(t, fleet.Set(mistyped))
 		w.checkHourly(fleet)
-		if m := fleet.Members()[0]; m.Removing || !errors.Is(m.Err, endpoint.ErrInvalidArgument) {
-			t.Fatalf("the member is being removed, or does not reject the address: %v", m.Err)
-		}
+		wantMembers(t, fleet, "tidb: InvalidArgument")
 		time.Sleep(24 * time.Hour)
 		theirs := w.connect(w.Spec)
 		w.checkHourly(fleet)
@@ -414,7 +362,7 @@ func TestFailedPreflightsDoNotKeepABegunRemovalPending(t *testing.T) {
 		fleet.Remove(w.Spec.EndpointID)
 		finishSaved(t, w.process(), fleet)
 		w.clearFaults()
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		w.disconnect(w.Spec)
 		check(t, fleet.Set(w.Spec))
 		mistyped := w.Spec
 		mistyped.PrivateIPAddress = "10.99.0.50"
@@ -432,30 +380,41 @@ func TestFailedPreflightsDoNotKeepABegunRemovalPending(t *testing.T) {
 	})
 }
 
-// The member has seen that its endpoint is gone, and its spec now has another subnet. A neighbor
-// then uses the free name in the former subnet. The member has never held that endpoint.
+// The member has confirmed that its endpoint is gone, and has a spec that cannot be created. A
+// neighbor then connects an endpoint of the same name, which only the former spec describes.
 func TestRemoveSparesTheSuccessorOfALostEndpoint(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		fleet, changed := fleetOf(t, w.Spec), w.Spec
-		finishSaved(t, w.Client, fleet)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		changed.SubnetID.Name = "not-created-yet"
-		check(t, fleet.Set(changed))
-		finishSaved(t, w.Client, fleet)
-		wantMembers(t, fleet, "tidb: NotFound")
-		if m := fleet.Members()[0]; m.Endpoint.ProvisioningState != "" {
-			t.Fatalf("the member has the state %q and the error %v, want no endpoint and an error", m.Endpoint.ProvisioningState, m.Err)
-		}
-		time.Sleep(time.Hour)
-		theirs := w.connect(w.Spec)
-		fleet.LookNow()
-		finishSaved(t, w.Client, fleet)
-		fleet.Remove(changed.EndpointID)
-		finishSaved(t, w.Client, fleet)
-		w.wantWorking(theirs)
-		wantMembers(t, fleet, "tidb: removing Mismatch")
-	})
+	unknownSubnet := func(spec *endpoint.Spec) { spec.SubnetID.Name = "not-created-yet" }
+	unknownCluster := func(spec *endpoint.Spec) { spec.NodeGroup = endpoint.NodeGroupID{Cluster: "10000000000000000009"} }
+	inAzure := func(w testbed, spec endpoint.Spec) { w.deleteInAzure(spec.EndpointID) }
+	for name, test := range map[string]struct {
+		lose func(testbed, endpoint.Spec)
+		edit func(*endpoint.Spec)
+	}{
+		"unknown subnet":        {testbed.disconnect, unknownSubnet},
+		"unknown cluster":       {testbed.disconnect, unknownCluster},
+		"deleted only in Azure": {inAzure, unknownSubnet},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			fleet, changed, neighbor := fleetOf(t, w.Spec), w.Spec, w.Spec
+			finishSaved(t, w.Client, fleet)
+			test.lose(w, w.Spec)
+			test.edit(&changed)
+			check(t, fleet.Set(changed))
+			finishSaved(t, w.Client, fleet)
+			wantMembers(t, fleet, "tidb: NotFound")
+			if state := fleet.Members()[0].Endpoint.ProvisioningState; state != "" {
+				t.Fatalf("the member has the state %q, want no endpoint", state)
+			}
+			time.Sleep(time.Hour)
+			neighbor.MaxReplacements = 1
+			theirs := w.connect(neighbor)
+			fleet.LookNow()
+			finishSaved(t, w.Client, fleet)
+			w.wantRemovalToFail(w.Client, fleet, theirs)
+		})
+	}
 }
 
 // A member's creation over a leftover registration gets server errors, and a later read confirms that
@@ -470,9 +429,7 @@ func TestRemoveDuringACleanupDoesNotUseAnExpiredSpec(t *testing.T) {
 			spec.MaxReplacements = 1
 			moved, _ := w.another(simulator.Cluster{})
 			w.activeService(moved)
-			w.connect(spec)
-			w.deleteInAzure(spec.EndpointID)
-			time.Sleep(time.Hour)
+			w.leaveRegistration()
 
 			w.refuseCreations()
 			fleet := fleetOf(t, spec)
@@ -481,9 +438,7 @@ func TestRemoveDuringACleanupDoesNotUseAnExpiredSpec(t *testing.T) {
 			time.Sleep(time.Hour)
 			check(t, fleet.Set(w.Spec)) // without replacements, the member only reads
 			finishSaved(t, w.Client, fleet)
-			if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrUnusable) {
-				t.Fatalf("the error is %v, want ErrUnusable", err)
-			}
+			wantCode(t, fleet.Members()[0].Err, endpoint.CodeUnusable)
 
 			check(t, fleet.Set(moved))
 			switch when {
@@ -496,52 +451,9 @@ func TestRemoveDuringACleanupDoesNotUseAnExpiredSpec(t *testing.T) {
 				time.Sleep(24 * time.Hour)
 			}
 			theirs := w.connect(spec)
-			fleet.Remove(moved.ID())
-			finishSaved(t, w.Client, fleet)
-			w.wantWorking(theirs)
-			wantMembers(t, fleet, "tidb: removing Mismatch")
+			w.wantRemovalToFail(w.Client, fleet, theirs)
 		})
 	}
-}
-
-// The member has confirmed that its endpoint is gone, and has a spec that cannot be created. A
-// neighbor then connects an endpoint of the same name, which the member's spec does not describe.
-func TestRemoveSparesANeighborAfterTheMemberSawItsEndpointGone(t *testing.T) {
-	t.Parallel()
-	remove := func(t *testing.T, w testbed, fleet *endpoint.Fleet, changed endpoint.Spec) {
-		check(t, fleet.Set(changed))
-		finishSaved(t, w.Client, fleet)
-		wantMembers(t, fleet, "tidb: NotFound")
-		if m := fleet.Members()[0]; m.Endpoint.ProvisioningState != "" {
-			t.Fatalf("the member has the state %q and the error %v, want no endpoint and an error", m.Endpoint.ProvisioningState, m.Err)
-		}
-		time.Sleep(time.Hour)
-		neighbor := w.Spec
-		neighbor.MaxReplacements = 1
-		theirs := w.connect(neighbor)
-		fleet.LookNow()
-		finishSaved(t, w.Client, fleet)
-		fleet.Remove(changed.EndpointID)
-		finishSaved(t, w.Client, fleet)
-		w.wantWorking(theirs)
-		wantMembers(t, fleet, "tidb: removing Mismatch")
-	}
-	bubble(t, "unknown cluster", func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		fleet, changed := fleetOf(t, w.Spec), w.Spec
-		finishSaved(t, w.Client, fleet)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		changed.NodeGroup = endpoint.NodeGroupID{Cluster: "10000000000000000009"}
-		remove(t, w, fleet, changed)
-	})
-	bubble(t, "deleted only in Azure", func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{})
-		fleet, changed := fleetOf(t, w.Spec), w.Spec
-		finishSaved(t, w.Client, fleet)
-		w.deleteInAzure(w.Spec.EndpointID)
-		changed.SubnetID.Name = "not-created-yet"
-		remove(t, w, fleet, changed)
-	})
 }
 
 // A ready member's endpoint is deleted in Azure. One list omits its registration, creations get a server
@@ -584,11 +496,8 @@ func TestMoveWithoutReplacementsAfterOneIncompleteListDeletesTheOldRegistration(
 			check(t, fleet.Members()[0].Err)
 			fleet.Remove(moved.ID())
 			run(t, w.Client, fleet)
-			if time.Sleep(time.Hour); fleet.Len() > 0 {
-				t.Fatal(fleet.Members()[0].Err)
-			}
-			w.wantNothingLeft()
-			wantNoMembers(t, fleet)
+			time.Sleep(time.Hour)
+			w.wantConnected(fleet, false)
 		})
 	}
 }
@@ -610,15 +519,7 @@ func TestRemoveSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
 		time.Sleep(time.Hour)
 		fleet.LookNow()
 		finishSaved(t, w.Client, fleet)
-		theirs := w.connect(w.Spec)
-		fleet.LookNow()
-		if finishSaved(t, w.Client, fleet); !errors.Is(fleet.Members()[0].Err, endpoint.ErrMismatch) {
-			t.Fatalf("the member has the error %v, want ErrMismatch", fleet.Members()[0].Err)
-		}
-		fleet.Remove(changed.EndpointID)
-		finishSaved(t, w.Client, fleet)
-		w.wantWorking(theirs)
-		wantMembers(t, fleet, "tidb: removing Mismatch")
+		w.wantRemoveToSpare(fleet, w.connect(w.Spec))
 	})
 }
 
@@ -630,15 +531,14 @@ func TestMoveSparesARegistrationThatTheMemberNeverHad(t *testing.T) {
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
 		fleet, neighbor := fleetOf(t, w.Spec), w.Spec
 		finishSaved(t, w.Client, fleet)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		w.disconnect(w.Spec)
 		time.Sleep(5 * time.Minute)
 		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
 		theirs := w.connect(neighbor)
 		moved, _ := w.another(simulator.Cluster{})
 		check(t, fleet.Set(moved))
-		if finishSaved(t, w.Client, fleet); !errors.Is(fleet.Members()[0].Err, endpoint.ErrMismatch) {
-			t.Fatalf("the member has the error %v, want ErrMismatch", fleet.Members()[0].Err)
-		}
+		finishSaved(t, w.Client, fleet)
+		wantCode(t, fleet.Members()[0].Err, endpoint.CodeMismatch)
 		w.deleteInAzure(neighbor.EndpointID)
 		w.checkHourly(fleet)
 		w.wantActive(theirs.Connection.ID)
@@ -666,44 +566,11 @@ func TestRemoveSparesANeighborThatWasReadRightAfterAFailedCreation(t *testing.T)
 		w.connect(elsewhere)
 		check(t, fleet.Set(moved))
 		w.checkHourly(fleet)
-		check(t, w.process().Disconnect(t.Context(), elsewhere, nil))
+		w.disconnect(elsewhere)
 		time.Sleep(10 * time.Minute)
 		theirs := w.connect(w.Spec)
 		w.checkHourly(fleet)
-		if m := fleet.Members()[0]; !errors.Is(m.Err, endpoint.ErrMismatch) {
-			t.Fatalf("the member does not reject the neighbor's endpoint: %v", m.Err)
-		}
-		fleet.Remove(w.Spec.EndpointID)
-		finishSaved(t, w.process(), fleet)
-		w.wantWorking(theirs)
-		wantMembers(t, fleet, "tidb: removing Mismatch")
-	})
-}
-
-// The subnet is edited after a lost response to the creation. Reads show the member's endpoint, and then one read misses
-// it. Remove still deletes the endpoint.
-func TestOneMissedReadKeepsTheClaimOfAnEndpointReadUnderAnEditedSpec(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		fleet, edited := fleetOf(t, w.Spec), w.Spec
-		stepOnce(t, w.clientWithLostCreations(), fleet)
-		if len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
-			t.Fatal("the step did not create the endpoint")
-		}
-		time.Sleep(5 * time.Minute)
-		edited.SubnetID.Name = "misspelled"
-		check(t, fleet.Set(edited))
-		time.Sleep(time.Until(stepOnce(t, w.Client, fleet)))
-		if fleet.Members()[0].Endpoint.NetworkInterfaceID == "" {
-			t.Fatal("the member has not read its endpoint")
-		}
-		w.missOnce(w.Spec)
-		finish(t, w.Client, fleet)
-		fleet.Remove(w.Spec.ID())
-		if finish(t, w.Client, fleet); len(w.Simulator.Snapshot().PrivateEndpoints) != 0 {
-			t.Errorf("the member's own endpoint remains: %v", fleet.Members()[0].Err)
-		}
-		wantNoMembers(t, fleet)
-		w.wantNothingLeft()
+		wantCode(t, fleet.Members()[0].Err, endpoint.CodeMismatch)
+		w.wantRemovalToFail(w.process(), fleet, theirs)
 	})
 }

@@ -8,53 +8,231 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The result of the call that registers the endpoint is lost, and the spec gets another name. Later a
-// neighbor reuses the former name in another subnet. The old registration is reported.
-func TestFinalizerAfterALostAcceptanceAndAReusedName(t *testing.T) {
+// An object is renamed, and its former endpoint is deleted in Azure. A neighbor reuses the former name in
+// another subnet. The finalizer reports the old registration.
+func TestFinalizerReportsTheRegistrationOfAReusedName(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		state, renamed, theirs := "", w.Spec, w.Spec
-		for {
-			result, err := w.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
-			if check(t, err); result.Action == endpoint.ActionAccept {
-				break
-			}
-			state = result.State
-			time.Sleep(result.After)
-		}
-		service, err := privatelink.ParsePrivateLinkServiceID(w.Simulator.Snapshot().PrivateEndpoints[0].Target)
-		check(t, err)
-		renamed.EndpointID.Name = "renamed"
-		state = w.reconciled(renamed, state)
-		w.deleteInAzure(w.Spec.EndpointID)
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		w.createInAzure(theirs, service)
-		w.finalizeWithWarning(renamed, state, warnNameReused)
-		w.wantClouds("tidb: Pending ACTIVE")
-	})
+	for name, connect := range map[string]func(*object){
+		"every result is stored":               (*object).reconcile,
+		"the result of the acceptance is lost": (*object).loseAcceptance,
+		"the result of a replacement's acceptance is lost": func(o *object) {
+			o.spec.MaxReplacements = 1
+			o.reconcile()
+			o.w.reject(o.spec)
+			o.loseAcceptance()
+		},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o := w.newObject()
+			connect(o)
+			o.rename()
+			w.deleteInAzure(w.Spec.EndpointID)
+			w.createInAzure(w.inAnotherNetwork(), w.ServiceID)
+			o.finalize("", warnNameReused)
+			w.wantClouds("tidb: Pending ACTIVE")
+		})
+	}
 }
 
-// Reconcile adopts a working endpoint while one response shows its service without a resource ID. The
-// spec is then renamed. The finalizer must delete the adopted endpoint.
-func TestFinalizerDeletesAnEndpointAdoptedWithoutTheServiceID(t *testing.T) {
+// A neighbor uses a former name in another subnet. Its connection is rejected while the finalizer
+// confirms that the object's registration is outdated. The registration is reported.
+func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		client, state := w.clientWithOneUnreadyService(), ""
-		for action := endpoint.ActionConfirm; action != endpoint.ActionNone; {
-			result, err := client.Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
-			check(t, err)
-			action, state = result.Action, result.State
-			time.Sleep(result.After)
-		}
-		renamed := withAnotherName(w.Spec)
-		w.finalize(renamed, w.reconciled(renamed, state))
-		w.wantNothingLeft()
-	})
+	for name, test := range map[string]struct {
+		calls          int // of the finalizer before the rejection
+		lostAcceptance bool
+		address        string // of the neighbor
+	}{
+		"after call 6":                         {calls: 6},
+		"after call 10":                        {calls: 10},
+		"the result of the acceptance is lost": {calls: 8, lostAcceptance: true, address: "10.9.0.9"},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o := w.newObject()
+			if test.lostAcceptance {
+				o.loseAcceptance()
+				time.Sleep(time.Hour)
+			} else {
+				o.reconcile()
+			}
+			o.spec = withAnotherName(o.spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			theirs := w.inAnotherNetwork()
+			theirs.PrivateIPAddress = test.address
+			w.createInAzure(theirs, w.ServiceID)
+			for range test.calls {
+				time.Sleep(o.callOnce(finalizerCall, w.process()).After)
+			}
+			w.reject(theirs)
+			o.finalize("", warnNameReused)
+			w.wantClouds("tidb: Rejected ACTIVE")
+		})
+	}
+}
+
+// An object is renamed, and its former endpoint is gone. A day later, a neighbor connects the former name
+// in the same subnet. The finalizer leaves that endpoint alone.
+func TestFinalizerSparesTheSuccessorOfAFormerEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		history func(testbed, *object)
+		warning string
+	}{
+		"the object was renamed right after the creation": {warning: warnRecreated, history: func(w testbed, o *object) {
+			o.callUntil(reconcileCall, endpoint.ActionCreateEndpoint)
+			o.rename()
+			w.deleteInAzure(w.Spec.EndpointID) // as the audit advises
+		}},
+		"Azure failed to re-create the endpoint": {warning: warnRecreated, history: func(w testbed, o *object) {
+			o.reconcile()
+			w.disconnect(w.Spec)
+			o.failCreations()
+			o.rename()
+		}},
+		"a finalizer read and deleted the endpoint of a lost creation": {warning: warnRecreated, history: func(w testbed, o *object) {
+			time.Sleep(time.Hour)
+			check(w.t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 5 * time.Second, Steady: true}))
+			check(w.t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindLoseReply}))
+			o.callOnce(reconcileCall, w.process())
+			time.Sleep(time.Minute)
+			o.callUntil(finalizerCall, endpoint.ActionDeleteEndpoint)
+			o.rename()
+		}},
+		"a finalizer began to delete a leftover registration": {history: func(w testbed, o *object) {
+			w.deleteInAzure(w.connect(w.Spec).ID)
+			o.callUntilError(reconcileCall, endpoint.CodeUnusable)
+			o.callUntil(finalizerCall, endpoint.ActionUnregister)
+			o.rename()
+		}},
+		// Only the registration shows that the neighbor's endpoint is not the one that the object adopted.
+		"both endpoints have the same interface name": {warning: warnRegisteredAgain, history: func(w testbed, o *object) {
+			w.Spec.CustomNetworkInterfaceName = w.Spec.EndpointID.Name + "-nic"
+			w.connect(w.Spec)
+			o.reconcile()
+			o.rename()
+			w.disconnect(w.Spec)
+		}},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{Record: true})
+			o := w.newObject()
+			test.history(w, o)
+			time.Sleep(24 * time.Hour)
+			o.wantFinalizerToSpare(w.connect(w.Spec), "", test.warning)
+		})
+	}
+}
+
+// The endpoint is deleted and created again in another subnet. The response is lost, and one stale read
+// shows the predecessor. Later calls read the new endpoint and accept it. The object is then renamed.
+func TestNewRecordGetsItsInterfaceDespiteAnOldOne(t *testing.T) {
+	for _, stale := range []bool{false, true} {
+		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o, moved := w.newObject(), w.inAnotherNetwork()
+			o.reconcile()
+			old, lost := w.newReplica(), w.on(puts).replace(connectionReset)
+			client := w.process(lost, old.serve(readsEndpoint(moved), lost.hasFired).once().enable(stale), old.record())
+			check(t, client.Disconnect(t.Context(), w.Spec, nil))
+			o.spec = moved
+			o.callOnce(reconcileCall, client)
+			o.callUntil(reconcileCall, endpoint.ActionAccept)
+			o.rename()
+			w.disconnect(moved)
+			time.Sleep(24 * time.Hour)
+			o.wantFinalizerToSpare(w.connect(moved), "", warnRecreated)
+		})
+	}
+}
+
+// The subnet is edited just after the creation, and Reconcile reads its endpoint until it reports the
+// mismatch. The operator deletes that endpoint and renames the spec, and a neighbor takes the old name.
+// The finalizer spares the neighbor's endpoint, because it has another network interface.
+func TestFinalizerSparesTheSuccessorOfAnEndpointReadUnderAnEditedSpec(t *testing.T) {
+	t.Parallel()
+	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o, client := w.newObject(), w.process()
+			if lost {
+				client = w.clientWithLostCreations()
+			}
+			o.callOnce(reconcileCall, client)
+			o.spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "other"})
+			time.Sleep(time.Minute)
+			o.callUntilError(reconcileCall, endpoint.CodeMismatch)
+			w.deleteInAzure(w.Spec.EndpointID)
+			o.rename()
+			time.Sleep(time.Hour)
+			o.wantFinalizerToSpare(w.connect(w.Spec), "", warnRecreated)
+		})
+	}
+}
+
+// The node group or the cluster of a spec is edited, so that the spec no longer describes its endpoint. A
+// neighbor then replaces that endpoint. The finalizer leaves the neighbor's endpoint alone.
+func TestFinalizerSparesASuccessorAtTheFormerNodeGroup(t *testing.T) {
+	t.Parallel()
+	const mismatch = endpoint.CodeMismatch
+	type group = endpoint.NodeGroupID
+	secondGroup := func(w testbed) group { return w.inSecondNodeGroup(w.Spec).NodeGroup }
+	defaultByID := func(w testbed) group { return w.Spec.NodeGroup }
+	defaultGroup := func(w testbed) group { return group{Cluster: w.Spec.NodeGroup.Cluster} }
+	unknownCluster := func(testbed) group { return group{Cluster: "1"} }
+	noCluster := func(testbed) group { return group{} }
+	for name, test := range map[string]struct {
+		from, to             func(testbed) group
+		reconcile, finalizer endpoint.Code
+		warning              string
+	}{
+		"default group by ID": {secondGroup, defaultByID, mismatch, mismatch, ""},
+		"default group":       {secondGroup, defaultGroup, mismatch, mismatch, ""},
+		"unknown cluster":     {defaultGroup, unknownCluster, endpoint.CodeNotFound, mismatch, ""},
+		"no cluster":          {defaultGroup, noCluster, endpoint.CodeInvalidArgument, "", warnRecreated},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o := w.newObject()
+			o.spec.NodeGroup = test.from(w)
+			o.reconcile()
+			former := o.spec
+			o.spec.NodeGroup = test.to(w)
+			o.callUntilError(reconcileCall, test.reconcile)
+			w.disconnect(former)
+			time.Sleep(24 * time.Hour)
+			o.wantFinalizerToSpare(w.connect(former), test.finalizer, test.warning)
+		})
+	}
+}
+
+// Azure fails every creation. The spec then gets a subnet that does not exist, and hours of reads show no
+// endpoint. A neighbor then connects the name in the first subnet. The finalizer leaves that endpoint alone.
+func TestFinalizerSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		leftover bool
+		hours    int
+	}{"unused name": {hours: 24}, "leftover registration": {leftover: true, hours: 6}} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			if test.leftover {
+				w.deleteInAzure(w.connect(w.Spec).ID)
+				w.Spec.MaxReplacements = 1
+			}
+			o := w.newObject()
+			o.failCreations()
+			o.spec.SubnetID.Name = "missing"
+			o.failHourly(test.hours, endpoint.CodeNotFound)
+			theirs := w.connect(w.Spec)
+			o.callUntilError(reconcileCall, endpoint.CodeMismatch)
+			o.wantFinalizerToSpare(theirs, endpoint.CodeMismatch, "")
+		})
+	}
 }
 
 // A creation gets a server error and has no effect. Reconcile sees for hours that there is no endpoint, but
@@ -62,49 +240,14 @@ func TestFinalizerDeletesAnEndpointAdoptedWithoutTheServiceID(t *testing.T) {
 func TestFinalizerSparesANeighborAfterReadsThatEndedWithAnError(t *testing.T) {
 	t.Parallel()
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		o := w.newObject()
 		w.activeService(w.Spec)
 		w.refuseCreations()
-		_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionConfirm)
+		o.callUntil(reconcileCall, endpoint.ActionConfirm)
 		w.clearFaults()
-		changed := w.Spec
-		changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "west", AddressPrefix: "10.9.0.0/16", Location: "westus2"})
-		for range 3 {
-			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state, endpoint.CodeMismatch)
-			time.Sleep(time.Hour)
-		}
-		theirs := w.connect(w.Spec)
-		_, err := w.finalized(changed, state)
-		wantCode(t, err, endpoint.CodeMismatch)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// A spec finds a leftover registration, and Azure fails every creation. The spec then gets a subnet that
-// does not exist, and hours of reads show no endpoint. A neighbor then connects the name in the first
-// subnet. The finalizer leaves that endpoint alone.
-func TestFinalizerSparesANeighborAfterAFailedCreationOverALeftover(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		w.deleteInAzure(w.Spec.EndpointID)
-		spec := w.Spec
-		spec.MaxReplacements = 1
-		w.refuseCreations()
-		state := w.callUntilError((*endpoint.Client).Reconcile, spec, "", endpoint.CodeUnavailable)
-		w.clearFaults()
-		changed := spec
-		changed.SubnetID.Name = "missing"
-		for range 6 {
-			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state, endpoint.CodeNotFound)
-			time.Sleep(time.Hour)
-		}
-		theirs := w.connect(spec)
-		state = w.callUntilError((*endpoint.Client).Reconcile, changed, state, endpoint.CodeMismatch)
-		_, err := w.finalized(changed, state)
-		wantCode(t, err, endpoint.CodeMismatch)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
+		o.spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "west", AddressPrefix: "10.9.0.0/16", Location: "westus2"})
+		o.failHourly(3, endpoint.CodeMismatch)
+		o.wantFinalizerToSpare(w.connect(w.Spec), endpoint.CodeMismatch, "")
 	})
 }
 
@@ -114,378 +257,125 @@ func TestFinalizerDoesNotRecordTheEndpointOfAnotherCluster(t *testing.T) {
 	t.Parallel()
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
 		other, _ := w.another(simulator.Cluster{})
-		w.refuseCreations()
-		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "", endpoint.CodeUnavailable)
-		w.clearFaults()
-		w.connect(other)
-		state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state, endpoint.CodeMismatch)
-		renamed := withAnotherName(w.Spec)
-		result, err := w.finalized(renamed, w.reconciled(renamed, state))
-		check(t, err)
-		wantWarning(t, result, "")
-		if check(t, err); result.Message != "" {
-			t.Errorf("the object never had that endpoint, but the warning is %q", result.Message)
-		}
-		w.wantClouds("tidb: Approved ACTIVE")
+		o := w.newObject()
+		o.failCreations()
+		theirs := w.connect(other)
+		o.callUntilError(reconcileCall, endpoint.CodeMismatch)
+		o.rename()
+		o.wantFinalizerToSpare(theirs, "", "")
 	})
 }
 
-// The finalizer wants to delete its leftover registration, but TiDB Cloud is down. An administrator
-// deletes it. A neighbor then registers the name, and loses its private endpoint.
-func TestCleanupSparesANeighborsRegistration(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		renamed := withAnotherName(w.Spec)
-		state := w.reconciled(w.Spec, "")
-		w.deleteInAzure(w.Spec.EndpointID)
-		other, _ := w.another(simulator.Cluster{})
-		w.connect(other)
-		w.refuseUnregistrations()
-		state = w.callUntilError((*endpoint.Client).ReconcileDisconnect, renamed, state, endpoint.CodeUnavailable)
-		w.clearFaults()
-		check(t, w.process().Disconnect(t.Context(), other, nil))
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		neighbor := w.Spec
-		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		theirs := w.connect(neighbor).Connection.ID
-		w.deleteInAzure(neighbor.EndpointID)
-		w.finalize(renamed, state)
-		w.wantActive(theirs)
-		w.wantClouds("tidb: ACTIVE")
-	})
-}
-
-// The endpoint is deleted and created again in another subnet. The response is lost, and one stale read
-// shows the predecessor. Later calls read the new endpoint and accept it. The object is then renamed.
-func TestNewRecordGetsItsInterfaceDespiteAnOldOne(t *testing.T) {
-	for _, stale := range []bool{false, true} {
-		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			spec := w.Spec
-			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
-			state := w.reconciled(w.Spec, "")
-			old, lost := w.newReplica(), w.on(puts).replace(connectionReset)
-			client := w.process(lost, old.serve(readsEndpoint(spec), lost.hasFired).once().enable(stale), old.record())
-			check(t, client.Disconnect(t.Context(), w.Spec, nil))
-			result, err := client.Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: state})
-			check(t, err)
-			_, state = w.callUntil((*endpoint.Client).Reconcile, spec, result.State, endpoint.ActionAccept)
-			renamed := withAnotherName(spec)
-			state = w.reconciled(renamed, state)
-			check(t, w.process().Disconnect(t.Context(), spec, nil))
-			time.Sleep(24 * time.Hour)
-			theirs := w.connect(spec)
-			w.finalizeWithWarning(renamed, state, warnRecreated)
-			w.wantWorking(theirs)
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
-	}
-}
-
-// A former name has a successor of another cluster, and the only registration here is a third party's.
-func TestSuccessorCleanupComparesTheRecordedRegistration(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		renamed, neighbor := withAnotherName(w.Spec), w.Spec
-		state := w.reconciled(renamed, w.reconciled(w.Spec, ""))
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		theirs := w.connect(neighbor).Connection.ID
-		w.deleteInAzure(neighbor.EndpointID)
-		other, _ := w.another(simulator.Cluster{})
-		neighbor.NodeGroup = other.NodeGroup
-		w.connect(neighbor)
-		w.finalizeWithWarning(renamed, state, warnNameReused)
-		w.wantActive(theirs)
-		w.wantClouds("tidb: Approved ACTIVE ACTIVE")
-	})
-}
-
-// Azure fails every creation. The spec then gets a subnet that does not exist, and a day of reads shows
-// no endpoint. A neighbor then uses the name in the first subnet. The finalizer leaves that endpoint alone.
-func TestFinalizerSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
+// An object is renamed, and somebody deletes its former endpoint in both clouds. A neighbor then registers
+// the former name in another subnet, and loses its private endpoint. The finalizer keeps that registration.
+func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.refuseCreations()
-		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "", endpoint.CodeUnavailable)
-		w.clearFaults()
-		changed := w.Spec
-		changed.SubnetID.Name = "missing"
-		for range 24 {
-			state = w.callUntilError((*endpoint.Client).Reconcile, changed, state, endpoint.CodeNotFound)
-			time.Sleep(time.Hour)
-		}
-		theirs := w.connect(w.Spec)
-		state = w.callUntilError((*endpoint.Client).Reconcile, changed, state, endpoint.CodeMismatch)
-		_, err := w.finalized(changed, state)
-		wantCode(t, err, endpoint.CodeMismatch)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// The spec moves from a named node group to the default one. A neighbor then replaces the endpoint at
-// the named group. The spec does not describe the neighbor's endpoint, so the finalizer skips it.
-func TestFinalizerSparesASuccessorAtTheFormerNodeGroup(t *testing.T) {
-	for _, explicit := range []bool{true, false} {
-		bubble(t, fmt.Sprint("default group by ID ", explicit), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			named, moved := w.Spec, w.Spec
-			named.NodeGroup.ID = w.addNodeGroup()
-			time.Sleep(time.Hour)
-			if !explicit {
-				moved.NodeGroup.ID = ""
-			}
-			state := w.callUntilError((*endpoint.Client).Reconcile, moved, w.reconciled(named, ""), endpoint.CodeMismatch)
-			check(t, w.process().Disconnect(t.Context(), named, nil))
+	for name, test := range map[string]struct {
+		history         func(testbed, *object)
+		successor       bool // the neighbor then connects the name to another cluster
+		warning, clouds string
+	}{
+		"a day later": {warning: warnRegisteredAgain, clouds: "tidb: ACTIVE", history: func(w testbed, o *object) {
+			o.rename()
+			w.disconnect(w.Spec)
 			time.Sleep(24 * time.Hour)
-			theirs := w.connect(named)
-			_, err := w.finalized(moved, state)
-			wantCode(t, err, endpoint.CodeMismatch)
-			w.wantWorking(theirs)
-			w.wantClouds("tidb: Approved ACTIVE")
+		}},
+		"with a successor": {successor: true, warning: warnNameReused, clouds: "tidb: Approved ACTIVE ACTIVE", history: func(w testbed, o *object) {
+			o.rename()
+			w.disconnect(w.Spec)
+		}},
+		"after a failed cleanup": {clouds: "tidb: ACTIVE", history: func(w testbed, o *object) {
+			o.spec = withAnotherName(o.spec)
+			w.deleteInAzure(w.Spec.EndpointID)
+			other, _ := w.another(simulator.Cluster{})
+			w.connect(other)
+			o.failUnregistrations(finalizerCall)
+			w.disconnect(other)
+			w.disconnect(w.Spec)
+		}},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			o := w.newObject()
+			o.reconcile()
+			test.history(w, o)
+			neighbor := w.inAnotherNetwork()
+			theirs := w.connect(neighbor)
+			w.deleteInAzure(theirs.ID)
+			if test.successor {
+				other, _ := w.another(simulator.Cluster{})
+				neighbor.NodeGroup = other.NodeGroup
+				w.connect(neighbor)
+			}
+			o.finalize("", test.warning)
+			w.wantActive(theirs.Connection.ID)
+			w.wantClouds(test.clouds)
 		})
 	}
-}
-
-// The object has adopted an endpoint whose interface is called "<name>-nic", and is renamed. A neighbor
-// reuses the former name with the same convention. Its registration shows that it is another endpoint.
-func TestFinalizerSparesASuccessorWithTheSameInterfaceName(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		byHand, renamed := w.Spec, w.Spec
-		byHand.CustomNetworkInterfaceName, renamed.EndpointID.Name = w.Spec.EndpointID.Name+"-nic", "renamed"
-		w.connect(byHand)
-		state := w.reconciled(renamed, w.reconciled(w.Spec, ""))
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		time.Sleep(24 * time.Hour)
-		theirs := w.connect(byHand)
-		w.finalizeWithWarning(renamed, state, warnRegisteredAgain)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// A finalizer begins to delete a registration whose private endpoint is gone. The object is then wanted
-// again under another name. A day later, a neighbor uses the former name. Every result is stored.
-func TestFinalizerSparesTheSuccessorOfARegistrationThatItDeleted(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		w.deleteInAzure(w.Spec.EndpointID)
-		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "", endpoint.CodeUnusable) // ErrUnusable
-		_, state = w.callUntil((*endpoint.Client).ReconcileDisconnect, w.Spec, state, endpoint.ActionUnregister)
-		renamed := withAnotherName(w.Spec)
-		state = w.reconciled(renamed, state)
-		time.Sleep(24 * time.Hour)
-		theirs := w.connect(w.Spec)
-		w.finalize(renamed, state)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// The state knows the interface and the registration of its endpoint, which somebody then deletes. Azure
-// refuses to create it again, and the object is renamed. A day later, a neighbor uses the former name.
-func TestRefusedRecreationKeepsTheRecordedInterface(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		state := w.reconciled(w.Spec, "")
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, Times: -1}))
-		state = w.callUntilError((*endpoint.Client).Reconcile, w.Spec, state, endpoint.CodeUnavailable)
-		w.clearFaults()
-		renamed := withAnotherName(w.Spec)
-		state = w.reconciled(renamed, state)
-		time.Sleep(24 * time.Hour)
-		theirs := w.connect(w.Spec)
-		w.finalizeWithWarning(renamed, state, warnRecreated)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
 }
 
 // A neighbor's Reconcile re-creates the endpoint with a former name, and pauses before its next call.
 // The interface differs from the recorded one, so the finalizer skips the endpoint.
 func TestFinalizerSparesASuccessorThatAnotherControllerCreated(t *testing.T) {
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		renamed, theirs := withAnotherName(w.Spec), w.Spec
-		state := w.reconciled(renamed, w.reconciled(w.Spec, ""))
+		o, theirs := w.newObject(), w.newObject()
+		o.reconcile()
+		o.rename()
 		w.deleteInAzure(w.Spec.EndpointID)
-		theirs.MaxReplacements = 1
-		w.callUntil((*endpoint.Client).Reconcile, theirs, "", endpoint.ActionCreateEndpoint)
-		w.finalizeWithWarning(renamed, state, warnRecreated)
+		theirs.spec.MaxReplacements = 1
+		theirs.callUntil(reconcileCall, endpoint.ActionCreateEndpoint)
+		o.finalize("", warnRecreated)
 		w.wantClouds("tidb: Pending DISCOVERED")
 	})
 }
 
-// A neighbor uses a former name in another subnet. Its connection is rejected while the finalizer
-// confirms that the object's registration is outdated. The registration is reported.
-func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
-	for _, n := range []int{6, 10} {
-		bubble(t, fmt.Sprint("after call ", n), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			state, renamed, theirs := w.reconciled(w.Spec, ""), withAnotherName(w.Spec), w.Spec
-			w.deleteInAzure(w.Spec.EndpointID)
-			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-			w.createInAzure(theirs, w.ServiceID)
-			for range n {
-				result, err := w.process().ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
-				check(t, err)
-				state = result.State
+// A former endpoint with a custom interface name has been gone for a day. A neighbor reuses both names and
+// registers its endpoint. The finalizer skips that endpoint, even if TiDB Cloud does not list it yet.
+func TestFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) {
+	t.Parallel()
+	for name, history := range map[string]func(w testbed, o *object, lag simulator.ReadLag){
+		"deleted by an operator": func(w testbed, o *object, lag simulator.ReadLag) {
+			o.reconcile()
+			w.disconnect(w.Spec)
+			time.Sleep(24 * time.Hour)
+			check(w.t, w.Simulator.SetReadLag(lag))
+			// Advance to the last call before the finalizer turns to the former endpoint.
+			for next := *o; ; {
+				result := next.callOnce(finalizerCall, w.process())
+				if result.Endpoint.ID.Equal(w.Spec.EndpointID) {
+					return
+				}
+				o.state = next.state
 				time.Sleep(result.After)
 			}
-			w.reject(theirs)
-			w.finalizeWithWarning(renamed, state, warnNameReused)
-			w.wantClouds("tidb: Rejected ACTIVE")
-		})
-	}
-}
-
-// The former endpoint had a custom interface name and a recorded registration. A neighbor has reused the
-// name and registered its endpoint, which TiDB Cloud's reads do not show yet.
-func TestSuccessorWhoseRegistrationIsNotListedYet(t *testing.T) {
-	for _, lag := range []time.Duration{0, 30 * time.Second} {
-		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{Record: true})
-			spec := w.Spec
-			spec.CustomNetworkInterfaceName = "orders-nic"
-			renamed := withAnotherName(w.Spec)
-			state := w.reconciled(renamed, w.reconciled(spec, ""))
-			check(t, w.process().Disconnect(t.Context(), spec, nil))
+		},
+		"unregistered by the finalizer": func(w testbed, o *object, lag simulator.ReadLag) {
+			w.reject(w.Spec)
+			o.callUntil(finalizerCall, endpoint.ActionUnregister)
+			w.deleteInAzure(w.Spec.EndpointID)
 			time.Sleep(24 * time.Hour)
-			check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: lag, Steady: true}))
-			for r := (endpoint.Reconciliation{State: state}); !r.Endpoint.ID.Equal(spec.EndpointID); {
-				// Advance to the last call before the finalizer turns to the former endpoint.
-				state = r.State
-				time.Sleep(r.After)
-				var err error
-				r, err = w.process().ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
-				check(t, err)
-			}
-			w.callUntil((*endpoint.Client).Reconcile, spec, "", endpoint.ActionAccept)
-			time.Sleep(10 * time.Second)
-			before := w.remains()
-			result, err := w.finalized(renamed, state)
-			check(t, err)
-			wantWarning(t, result, warnRegisteredAgain)
-			if after := w.remains(); after != before {
-				t.Errorf("the neighbor had %s, and now has %q; the finalizer returns %v, %q", before, after, err, result.Message)
-			}
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
-	}
-}
-
-// The cluster is removed from the spec, which then describes no endpoint. A neighbor has re-created the endpoint.
-func TestSpecWithoutAClusterSparesASuccessor(t *testing.T) {
-	for cluster, want := range map[string]struct {
-		reconcile, finalizer endpoint.Code
-		warning              string
-	}{
-		"1": {reconcile: endpoint.CodeNotFound, finalizer: endpoint.CodeMismatch},
-		"":  {reconcile: endpoint.CodeInvalidArgument, warning: warnRecreated},
+			check(w.t, w.Simulator.SetReadLag(lag))
+		},
 	} {
-		bubble(t, "cluster "+cluster, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			spec := w.Spec
-			spec.NodeGroup.ID = ""
-			edited := spec
-			edited.NodeGroup.Cluster = cluster
-			state := w.callUntilError((*endpoint.Client).Reconcile, edited, w.reconciled(spec, ""), want.reconcile)
-			check(t, w.process().Disconnect(t.Context(), spec, nil))
-			time.Sleep(24 * time.Hour)
-			theirs := w.connect(spec)
-			result, err := w.finalized(edited, state)
-			wantCode(t, err, want.finalizer)
-			wantWarning(t, result, want.warning)
-			w.wantWorking(theirs)
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
-	}
-}
-
-// TestFinalizerReportsARegistrationWhoseCleanupItGivesUp, but the result of the acceptance was lost.
-func TestCleanupGivenUpAfterALostAcceptance(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		state, _ := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionAccept)
-		time.Sleep(time.Hour)
-		renamed, theirs := withAnotherName(w.Spec), w.Spec
-		w.deleteInAzure(w.Spec.EndpointID)
-		theirs.SubnetID, theirs.PrivateIPAddress = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"}), "10.9.0.9"
-		w.createInAzure(theirs, w.ServiceID)
-		for range 8 {
-			result, err := w.process().ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
-			check(t, err)
-			state = result.State
-			time.Sleep(result.After)
+		for _, lag := range []time.Duration{0, 30 * time.Second} {
+			bubble(t, fmt.Sprint(name, ", lag ", lag), func(t *testing.T) {
+				w := newTestbed(t, simulator.Options{Record: true})
+				renamed := withAnotherName(w.Spec)
+				w.Spec.CustomNetworkInterfaceName = "orders-nic"
+				o, theirs := w.newObject(), w.newObject()
+				o.reconcile()
+				o.spec = renamed
+				history(w, o, simulator.ReadLag{TiDBCloud: lag, Steady: true})
+				theirs.callUntil(reconcileCall, endpoint.ActionAccept)
+				time.Sleep(10 * time.Second)
+				before := w.remains()
+				o.finalize("", warnRegisteredAgain)
+				if after := w.remains(); after != before {
+					t.Errorf("the neighbor had %s, and now has %q", before, after)
+				}
+				w.wantClouds("tidb: Approved ACTIVE")
+			})
 		}
-		w.reject(theirs)
-		w.finalizeWithWarning(renamed, state, warnNameReused)
-		w.wantClouds("tidb: Rejected ACTIVE")
-	})
-}
-
-// The former endpoint and its registration are long gone. A neighbor has its own registration for that name.
-func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		renamed, theirs := withAnotherName(w.Spec), w.Spec
-		state := w.reconciled(renamed, w.reconciled(w.Spec, ""))
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		time.Sleep(24 * time.Hour)
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		id := w.connect(theirs).Connection.ID
-		w.deleteInAzure(theirs.EndpointID)
-		w.finalizeWithWarning(renamed, state, warnRegisteredAgain)
-		w.wantActive(id)
-		w.wantClouds("tidb: ACTIVE")
-	})
-}
-
-// The response to a creation is lost. A finalizer reads that endpoint and deletes it, and the object is
-// then wanted again under another name. A neighbor that uses the former name a day later keeps its endpoint.
-func TestFinalizerRecordsTheEndpointThatItReads(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{Record: true}, func(t *testing.T, w testbed) {
-		time.Sleep(time.Hour)
-		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 5 * time.Second, Steady: true}))
-		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Kind: simulator.FaultKindLoseReply}))
-		result, err := w.process().Reconcile(t.Context(), w.Spec, &endpoint.ReconcileOptions{})
-		check(t, err)
-		time.Sleep(time.Minute)
-		_, state := w.callUntil((*endpoint.Client).ReconcileDisconnect, w.Spec, result.State, endpoint.ActionDeleteEndpoint)
-		renamed := withAnotherName(w.Spec)
-		state = w.reconciled(renamed, state)
-		time.Sleep(24 * time.Hour)
-		theirs := w.connect(w.Spec)
-		w.finalizeWithWarning(renamed, state, warnRecreated)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// The finalizer has unregistered a rejected former endpoint with a custom interface name, and is then
-// stopped for a day. A neighbor reuses the name and registers its endpoint. The finalizer skips that
-// endpoint, even if TiDB Cloud's first read does not show the new registration yet.
-func TestResumedFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) {
-	t.Parallel()
-	for _, lag := range []time.Duration{0, 30 * time.Second} {
-		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{Record: true})
-			spec, renamed := w.Spec, withAnotherName(w.Spec)
-			spec.CustomNetworkInterfaceName = "orders-nic"
-			state := w.reconciled(spec, "")
-			w.reject(spec)
-			_, state = w.callUntil((*endpoint.Client).ReconcileDisconnect, renamed, state, endpoint.ActionUnregister)
-			w.deleteInAzure(spec.EndpointID)
-			time.Sleep(24 * time.Hour)
-			check(t, w.Simulator.SetReadLag(simulator.ReadLag{TiDBCloud: lag, Steady: true}))
-			w.callUntil((*endpoint.Client).Reconcile, spec, "", endpoint.ActionAccept)
-			time.Sleep(10 * time.Second)
-			before := w.remains()
-			result, err := w.finalized(renamed, state)
-			check(t, err)
-			wantWarning(t, result, warnRegisteredAgain)
-			if check(t, err); w.remains() != before {
-				t.Errorf("the neighbor had %s, and now has %q; the message is %q", before, w.remains(), result.Message)
-			}
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
 	}
 }
 
@@ -497,25 +387,20 @@ func TestFinalizerWarnsAboutARecreatedEndpointDespiteOneUnreadyService(t *testin
 	for wrong := range 8 {
 		bubble(t, fmt.Sprint("wrong call ", wrong), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			state := w.reconciled(w.Spec, "")
-			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			o := w.newObject()
+			o.reconcile()
+			w.disconnect(w.Spec)
 			for len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
 				time.Sleep(time.Minute)
-				state = w.stateAfterOneCall(w.clientWithLostCreations(), w.Spec, state)
+				o.callOnce(reconcileCall, w.clientWithLostCreations())
 			}
 			time.Sleep(time.Hour)
-			renamed := withAnotherName(w.Spec)
-			for call := 0; call <= wrong; call++ {
-				client := w.process()
-				if call == wrong {
-					client = w.clientWithOneUnreadyService()
-				}
-				result, err := client.ReconcileDisconnect(t.Context(), renamed, &endpoint.ReconcileOptions{State: state})
-				check(t, err)
-				state = result.State
-				time.Sleep(result.After)
+			o.spec = withAnotherName(o.spec)
+			for range wrong {
+				time.Sleep(o.callOnce(finalizerCall, w.process()).After)
 			}
-			w.finalizeWithWarning(renamed, state, warnRecreated)
+			time.Sleep(o.callOnce(finalizerCall, w.clientWithOneUnreadyService()).After)
+			o.finalize("", warnRecreated)
 			w.wantClouds("tidb: Pending DISCOVERED")
 		})
 	}
@@ -557,9 +442,7 @@ func TestFinalizerKeepsItsWarningAfterAMismatch(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			renamed, state := w.recreatedAfterARename()
 			if taken {
-				theirs := renamed
-				theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-				w.connect(theirs)
+				w.connect(withAnotherName(w.inAnotherNetwork()))
 			}
 			result, err := w.finalized(renamed, state)
 			wantCode(t, err, code)
@@ -573,40 +456,6 @@ func TestFinalizerKeepsItsWarningAfterAMismatch(t *testing.T) {
 			}
 		})
 	}
-}
-
-// The spec is renamed right after the creation. Later a neighbor replaces the endpoint with the former name.
-func TestFinalizerSparesTheSuccessorOfAnEndpointThatWasRenamedEarly(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionCreateEndpoint)
-		renamed := w.Spec
-		renamed.EndpointID.Name = "renamed"
-		state = w.reconciled(renamed, state)
-		w.deleteInAzure(w.Spec.EndpointID) // as the audit advises
-		time.Sleep(24 * time.Hour)
-		theirs := w.connect(w.Spec)
-		w.finalizeWithWarning(renamed, state, warnRecreated)
-		w.wantWorking(theirs)
-		w.wantClouds("tidb: Approved ACTIVE")
-	})
-}
-
-// TestFinalizerAfterALostAcceptanceAndAReusedName, but the lost acceptance is that of a replacement.
-func TestFinalizerAfterALostSecondAcceptanceAndAReusedName(t *testing.T) {
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		spec := w.Spec
-		spec.MaxReplacements = 1
-		state, renamed, theirs := w.reconciled(spec, ""), spec, spec
-		w.reject(spec)
-		state, _ = w.callUntil((*endpoint.Client).Reconcile, spec, state, endpoint.ActionAccept)
-		renamed.EndpointID.Name = "renamed"
-		state = w.reconciled(renamed, state)
-		w.deleteInAzure(spec.EndpointID)
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		w.createInAzure(theirs, w.ServiceID)
-		w.finalizeWithWarning(renamed, state, warnNameReused)
-		w.wantClouds("tidb: Pending ACTIVE")
-	})
 }
 
 // Azure fails every creation. The spec then moves to another cluster and to a subnet that does not exist.
@@ -626,15 +475,14 @@ func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
 	}
 	bubble(t, "finalizer", func(t *testing.T) {
 		w, moved, neighbor := start(t)
-		state := w.callUntilError((*endpoint.Client).Reconcile, w.Spec, "", endpoint.CodeUnavailable)
+		o := w.newObject()
+		o.callUntilError(reconcileCall, endpoint.CodeUnavailable)
 		w.clearFaults()
-		for range 3 {
-			state = w.callUntilError((*endpoint.Client).Reconcile, moved, state, endpoint.CodeNotFound)
-			time.Sleep(time.Hour)
-		}
+		o.spec = moved
+		o.failHourly(3, endpoint.CodeNotFound)
 		theirs := w.connect(neighbor)
 		client := w.clientWithoutTheServiceID(theirs.ServiceID)
-		result, err := endpoint.Reconciliation{State: state}, error(nil)
+		result, err := endpoint.Reconciliation{State: o.state}, error(nil)
 		for calls := 0; calls < 100 && err == nil && result.Action != endpoint.ActionNone; calls++ {
 			time.Sleep(result.After)
 			result, err = client.ReconcileDisconnect(t.Context(), moved, &endpoint.ReconcileOptions{State: result.State})
@@ -659,33 +507,21 @@ func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
 	})
 }
 
-// The subnet is edited just after the creation, and Reconcile reads its endpoint until it reports the
-// mismatch. The operator deletes that endpoint and renames the spec, and a neighbor takes the old name.
-// The finalizer spares the neighbor's endpoint, because it has another network interface.
-func TestFinalizerSparesTheSuccessorOfAnEndpointReadUnderAnEditedSpec(t *testing.T) {
+// Reconcile adopts a working endpoint while one response shows its service without a resource ID. The
+// spec is then renamed. The finalizer must delete the adopted endpoint.
+func TestFinalizerDeletesAnEndpointAdoptedWithoutTheServiceID(t *testing.T) {
 	t.Parallel()
-	for name, lost := range map[string]bool{"answered": false, "lost": true} {
-		bubble(t, name, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
-			client, edited := w.process(), w.Spec
-			if lost {
-				client = w.clientWithLostCreations()
-			}
-			state := w.stateAfterOneCall(client, w.Spec, "")
-			edited.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "other"})
-			time.Sleep(time.Minute)
-			state = w.callUntilError((*endpoint.Client).Reconcile, edited, state, endpoint.CodeMismatch)
-
-			w.deleteInAzure(w.Spec.EndpointID)
-			edited.EndpointID.Name = "renamed"
-			_, state = w.callUntil((*endpoint.Client).Reconcile, edited, state, endpoint.ActionNone)
-			time.Sleep(time.Hour)
-			theirs := w.connect(w.Spec)
-			w.finalizeWithWarning(edited, state, warnRecreated)
-			w.wantWorking(theirs)
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
-	}
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		w.connect(w.Spec)
+		o, client := w.newObject(), w.clientWithOneUnreadyService()
+		for result := (endpoint.Reconciliation{Action: endpoint.ActionConfirm}); result.Action != endpoint.ActionNone; {
+			result = o.callOnce(reconcileCall, client)
+			time.Sleep(result.After)
+		}
+		o.rename()
+		o.finalize("", "")
+		w.wantNothingLeft()
+	})
 }
 
 // The response to the creation is lost and the subnet is edited. The first read lags, later reads show
@@ -693,104 +529,61 @@ func TestFinalizerSparesTheSuccessorOfAnEndpointReadUnderAnEditedSpec(t *testing
 func TestTwoSeparateMissedReadsKeepTheRecordOfALostCreation(t *testing.T) {
 	t.Parallel()
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		state, edited := w.stateAfterOneCall(w.clientWithLostCreations(), w.Spec, ""), w.Spec
-		edited.SubnetID.Name = "misspelled"
+		o := w.newObject()
+		o.callOnce(reconcileCall, w.clientWithLostCreations())
+		o.spec.SubnetID.Name = "misspelled"
 		for range 2 {
 			w.missOnce(w.Spec)
-			state = w.stateAfterOneCall(w.process(), edited, state)
-			state = w.callUntilError((*endpoint.Client).Reconcile, edited, state, endpoint.CodeMismatch)
-			time.Sleep(time.Hour)
+			o.callOnce(reconcileCall, w.process())
+			o.failHourly(1, endpoint.CodeMismatch)
 		}
-		renamed := w.Spec
-		renamed.EndpointID.Name = "renamed"
-		w.finalize(renamed, state)
+		w.finalize(withAnotherName(w.Spec), o.state)
 		w.wantNothingLeft()
 	})
 }
 
-// Somebody reuses a former name in another subnet. The object's old registration is reported.
-func TestFinalizerLeavesNoRegistrationOfAReusedName(t *testing.T) {
+// A call has deleted the private endpoint, and TiDB Cloud fails to delete the registration. Somebody then
+// deletes the registration and connects the name by hand. One read that misses the new endpoint must delete nothing.
+func TestInterruptedDeletionSparesANewRegistration(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		state, renamed, theirs := w.reconciled(w.Spec, ""), w.Spec, w.Spec
-		renamed.EndpointID.Name = "renamed"
-		state = w.reconciled(renamed, state)
-		target := w.Simulator.Snapshot().PrivateEndpoints[0].Target
-		w.deleteInAzure(w.Spec.EndpointID)
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		service, err := privatelink.ParsePrivateLinkServiceID(target)
-		check(t, err)
-		w.createInAzure(theirs, service)
-		w.finalizeWithWarning(renamed, state, warnNameReused)
-		w.wantClouds("tidb: Pending ACTIVE")
-	})
-}
-
-// A replacement has deleted the private endpoint, and TiDB Cloud fails to delete the registration. An
-// operator finishes the repair by hand. One read that misses the new endpoint must delete nothing.
-func TestInterruptedReplacementSparesANewRegistration(t *testing.T) {
-	for _, name := range []string{"one wrong read of a working endpoint", "reads lag by 45 seconds"} {
-		bubble(t, name, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{Record: true})
-			spec := w.Spec
-			spec.MaxReplacements = 1
-			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no"))
-			w.refuseUnregistrations()
-			state := w.callUntilError((*endpoint.Client).Reconcile, spec, "", endpoint.CodeUnavailable)
-			w.clearFaults()
-			if name == "reads lag by 45 seconds" {
-				check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
-			}
-			w.unregister()
-			registration := w.connectByHand(spec)
-			if name != "reads lag by 45 seconds" {
-				time.Sleep(time.Hour)
-				w.missOnce(spec)
-			}
-			before := w.stateOf(registration)
-			result, err := w.process().Reconcile(t.Context(), spec, &endpoint.ReconcileOptions{State: state})
-			check(t, err)
-			if result.Action != endpoint.ActionConfirm {
-				t.Errorf("got action %v, want a confirmation", result.Action)
-			}
-			if now := w.stateOf(registration); now != before {
-				t.Errorf("after one call (%s, %v) the new registration is %s; it was %s", result.Action, err, now, before)
-			}
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
-	}
-}
-
-// A finalizer has deleted the private endpoint and fails to delete the registration. A neighbor then takes
-// the name in another subnet. One read that misses the new endpoint must delete nothing.
-func TestInterruptedFinalizerSparesANeighborsRegistration(t *testing.T) {
-	for _, name := range []string{"one wrong read of a working endpoint", "reads lag by 45 seconds"} {
-		bubble(t, name, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{Record: true})
-			theirs, state := w.Spec, w.reconciled(w.Spec, "")
-			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-			w.refuseUnregistrations()
-			state = w.callUntilError((*endpoint.Client).ReconcileDisconnect, w.Spec, state, endpoint.CodeUnavailable)
-			w.clearFaults()
-			if name == "reads lag by 45 seconds" {
-				check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
-			}
-			w.unregister()
-			registration := w.connectByHand(theirs)
-			if name != "reads lag by 45 seconds" {
-				time.Sleep(time.Hour)
-				w.missOnce(theirs)
-			}
-			before := w.stateOf(registration)
-			result, err := w.process().ReconcileDisconnect(t.Context(), w.Spec, &endpoint.ReconcileOptions{State: state})
-			check(t, err)
-			if result.Action != endpoint.ActionConfirm {
-				t.Errorf("got action %v, want a confirmation", result.Action)
-			}
-			if now := w.stateOf(registration); now != before {
-				t.Errorf("after one call (%s, %v) the neighbor's registration is %s; it was %s", result.Action, err, now, before)
-			}
-			w.wantClouds("tidb: Approved ACTIVE")
-		})
+	for name, test := range map[string]struct {
+		call    reconciler
+		prepare func(testbed, *object) (successor endpoint.Spec)
+	}{
+		"replacement": {reconcileCall, func(w testbed, o *object) endpoint.Spec {
+			o.spec.MaxReplacements = 1
+			check(w.t, w.Simulator.FailNextAcceptance(w.Spec.NodeGroup.Cluster, "no"))
+			return w.Spec
+		}},
+		"finalizer": {finalizerCall, func(w testbed, o *object) endpoint.Spec {
+			o.reconcile()
+			return w.inAnotherNetwork()
+		}},
+	} {
+		for fault, lagging := range map[string]bool{"one wrong read of a working endpoint": false, "reads lag by 45 seconds": true} {
+			bubble(t, name+", "+fault, func(t *testing.T) {
+				w := newTestbed(t, simulator.Options{Record: true})
+				o := w.newObject()
+				successor := test.prepare(w, o)
+				o.failUnregistrations(test.call)
+				if lagging {
+					check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 45 * time.Second, Steady: true}))
+				}
+				w.unregister()
+				registration := w.connectByHand(successor)
+				if !lagging {
+					time.Sleep(time.Hour)
+					w.missOnce(successor)
+				}
+				before := w.stateOf(registration)
+				if action := o.callOnce(test.call, w.process()).Action; action != endpoint.ActionConfirm {
+					t.Errorf("got action %v, want a confirmation", action)
+				}
+				if now := w.stateOf(registration); now != before {
+					t.Errorf("after one call the new registration is %s; it was %s", now, before)
+				}
+				w.wantClouds("tidb: Approved ACTIVE")
+			})
+		}
 	}
 }

@@ -1,7 +1,6 @@
 package regression
 
 import (
-	"errors"
 	"net/http"
 	"testing"
 	"time"
@@ -57,37 +56,19 @@ func TestUnregisterSparesANeighborAfterOneWrongServiceID(t *testing.T) {
 }
 
 // Another team uses the name of a disconnected endpoint in another subnet, and one response of Azure omits the
-// subnet. Unregister on the first team's Endpoint must spare the working connection.
-func TestUnregisterSparesANeighborAfterOneReadWithoutASubnet(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		client, omit := w.clientOmittingOnce()
-		ep, theirs := w.handleOfAReusedName(client)
-		seen := w.connect(theirs)
-		omit("subnet")
-		wantCode(t, ep.Unregister(t.Context(), nil), endpoint.CodeMismatch)
-		w.wantWorking(seen)
-	})
-}
-
-// Another team uses the name of a disconnected endpoint in another subnet, and one response of Azure omits the
-// subnet. That read must not make the endpoint the first team's, so a Delete an hour later must spare it.
+// subnet. The first team's Endpoint must neither delete nor adopt that endpoint, so a later Delete must spare it too.
 func TestOneReadWithoutASubnetAdoptsNoNeighbor(t *testing.T) {
 	t.Parallel()
-	for _, method := range []string{"Accept", "WaitUntilActive"} {
+	for _, method := range []string{"Accept", "WaitUntilActive", "Unregister"} {
 		bubble(t, method, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			client, omit := w.clientOmittingOnce()
 			ep, theirs := w.handleOfAReusedName(client)
 			seen := w.connect(theirs)
-			if omit("subnet"); method == "Accept" {
-				wantCode(t, ep.Accept(t.Context(), nil), endpoint.CodeMismatch)
-			} else {
-				wantCode(t, ep.WaitUntilActive(t.Context(), nil), endpoint.CodeMismatch)
-			}
+			omit("subnet")
+			wantCode(t, w.call(ep, method), endpoint.CodeMismatch)
 			time.Sleep(time.Hour)
-			err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
-			wantCode(t, err, endpoint.CodeMismatch)
+			wantCode(t, w.call(ep, "Delete"), endpoint.CodeMismatch)
 			w.wantWorking(seen)
 		})
 	}
@@ -107,8 +88,7 @@ func TestRefreshWithoutASubnetKeepsTheKnownSubnet(t *testing.T) {
 		check(t, ep.Refresh(t.Context(), nil))
 		_, theirs := w.handleOfAReusedName(w.process())
 		seen := w.connect(theirs)
-		err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
-		wantCode(t, err, endpoint.CodeMismatch)
+		wantCode(t, w.call(ep, "Delete"), endpoint.CodeMismatch)
 		w.wantWorking(seen)
 	})
 }
@@ -132,9 +112,7 @@ func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
 			omit(omitted)
 			err := client.Disconnect(t.Context(), spec, nil)
 			w.wantWorking(theirs)
-			if !errors.Is(err, endpoint.ErrMismatch) {
-				t.Errorf("got %v, want ErrMismatch", err)
-			}
+			wantCode(t, err, endpoint.CodeMismatch)
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
@@ -197,9 +175,8 @@ func TestRepairKeepsTheAddressOfAnUnregisteredNeighborAfterOneMissedRead(t *test
 		check(t, w.Simulator.InjectFault(simulator.Fault{
 			Method: http.MethodGet, Path: theirs.NetworkInterfaceID, Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound",
 		}))
-		if _, err := w.process().Connect(t.Context(), mine, nil); !errors.Is(err, endpoint.ErrMismatch) {
-			t.Errorf("got %v, want ErrMismatch", err)
-		}
+		_, err := w.process().Connect(t.Context(), mine, nil)
+		wantCode(t, err, endpoint.CodeMismatch)
 		now, err := w.Azure.GetPrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)
 		if check(t, err); now.PrivateIPAddress != theirs.PrivateIPAddress {
 			t.Errorf("Connect has moved the neighbor's endpoint from %s to %s", theirs.PrivateIPAddress, now.PrivateIPAddress)
@@ -244,9 +221,7 @@ func TestDisconnectSparesADeadAliasAfterOneIncompleteList(t *testing.T) {
 			if len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
 				t.Fatal("Disconnect has deleted the neighbor's endpoint, and returns", err)
 			}
-			if !errors.Is(err, endpoint.ErrMismatch) {
-				t.Errorf("got %v, want ErrMismatch", err)
-			}
+			wantCode(t, err, endpoint.CodeMismatch)
 			w.wantClouds("tidb: Rejected ACTIVE")
 		})
 	}

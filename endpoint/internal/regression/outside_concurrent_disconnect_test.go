@@ -1,12 +1,10 @@
 package regression
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -22,8 +20,7 @@ func TestErrorAfterADeletionAndARecreationNamesTheRegistration(t *testing.T) {
 		registration := w.connect(w.Spec).Connection.ID
 		deletion := w.on(deletes)
 		client := w.process(w.on(toAzure, deletion.firedWithin(5*time.Minute)).respond(retryAfter(60)), deletion)
-		done := make(chan error, 1)
-		go func() { done <- client.Disconnect(t.Context(), w.Spec, nil) }()
+		done := w.startDisconnect(client, w.Spec)
 		time.Sleep(3 * time.Minute)
 		w.createInAzure(w.Spec, w.ServiceID)
 		err := <-done
@@ -70,8 +67,7 @@ func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
 			time.Sleep(time.Hour)
 			seen := ep.Snapshot()
 			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindDelayReply, Delay: 45 * time.Second}))
-			done := make(chan error, 1)
-			go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+			done := w.startDisconnect(w.Client, w.Spec)
 			time.Sleep(30 * time.Second)
 			if len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
 				t.Fatal("the private endpoint has not been deleted")
@@ -113,12 +109,11 @@ func TestNameReusedDuringASlowRequest(t *testing.T) {
 			more = false
 			bubble(t, fmt.Sprint(name, ", request ", slow), func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
-				call, theirs := prepare(w), w.Spec
-				theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+				call, theirs := prepare(w), w.inAnotherNetwork()
 				var seen endpoint.EndpointSnapshot
 				err := call(w.process(w.on(skipping(slow - 1)).once().handle(func(r *http.Request, next wire) (*http.Response, error) {
 					if more = !deletes(r); more {
-						check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+						w.disconnect(w.Spec)
 						seen = w.connect(theirs)
 					}
 					return next(r)
@@ -139,8 +134,7 @@ func TestNameReusedDuringASlowRequest(t *testing.T) {
 // neighbor connects one with the same names at another address. Disconnect must compare the address again.
 func TestThrottledRoleCheckSparesASuccessorWithAnotherAddress(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: time.Minute}})
+	withTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: time.Minute}}, func(t *testing.T, w testbed) {
 		theirs := w.Spec
 		theirs.CustomNetworkInterfaceName = "orders-nic"
 		mine := theirs
@@ -150,19 +144,16 @@ func TestThrottledRoleCheckSparesASuccessorWithAnotherAddress(t *testing.T) {
 			w.on(readsInterface).respond(azureDenied),
 			w.on(validates).enableFor(9*time.Minute).respond(retryAfter(60)),
 		)
-		done := make(chan error, 1)
-		go func() { done <- client.Disconnect(t.Context(), mine, nil) }()
+		done := w.startDisconnect(client, mine)
 		time.Sleep(time.Second)
-		check(t, w.process().Disconnect(t.Context(), theirs, nil))
+		w.disconnect(theirs)
 		w.createInAzure(withAnotherName(w.Spec), w.ServiceID) // takes the old address
 		time.Sleep(5 * time.Minute)
 		successor := w.connect(theirs)
 		if successor.PrivateIPAddress == mine.PrivateIPAddress {
 			t.Fatal("the successor has the same address")
 		}
-		if err := <-done; !errors.Is(err, endpoint.ErrMismatch) {
-			t.Errorf("got %v, want ErrMismatch", err)
-		}
+		wantCode(t, <-done, endpoint.CodeMismatch)
 		w.wantWorking(successor)
 		w.wantClouds("renamed: Pending DISCOVERED; tidb: Approved ACTIVE")
 	})
@@ -173,11 +164,13 @@ func TestThrottledRoleCheckSparesASuccessorWithAnotherAddress(t *testing.T) {
 // must not be sent again without a read, so the other team keeps its endpoint.
 func TestNameReusedDuringASlowSignIn(t *testing.T) {
 	t.Parallel()
-	for _, how := range []string{"Disconnect", "replacement"} {
-		bubble(t, how, func(t *testing.T) {
+	for name, start := range map[string]func(testbed, *endpoint.Client, endpoint.Spec) <-chan error{
+		"Disconnect":  testbed.startDisconnect,
+		"replacement": testbed.startConnect,
+	} {
+		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			spec, theirs := w.failAcceptance(), w.Spec
-			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+			spec, theirs := w.failAcceptance(), w.inAnotherNetwork()
 			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindExpireCredentials}))
 			signIn, rejected := &stalledSignIn{TokenCredential: w.AzureCredential}, make(chan struct{})
 			w.AzureCredential = signIn
@@ -186,15 +179,7 @@ func TestNameReusedDuringASlowSignIn(t *testing.T) {
 				signIn.until = time.Now().Add(230 * time.Second)
 				return next(r)
 			}))
-			done := make(chan error, 1)
-			go func() {
-				if how == "Disconnect" {
-					done <- client.Disconnect(t.Context(), spec, nil)
-					return
-				}
-				_, err := client.Connect(t.Context(), spec, nil)
-				done <- err
-			}()
+			done := start(w, client, spec)
 			<-rejected
 			w.deleteInAzure(spec.EndpointID)
 			time.Sleep(130 * time.Second)
@@ -225,11 +210,10 @@ func TestThrottledDisconnectSparesASuccessorWithAnotherAddress(t *testing.T) {
 			ours.PrivateIPAddress = "10.0.0.99"
 			w.connect(ours)
 			client, throttled := w.throttledTwice(0)
-			done := make(chan error, 1)
-			go func() { done <- client.Disconnect(t.Context(), ours, nil) }()
+			done := w.startDisconnect(client, ours)
 			<-throttled
 			deleted := time.Now()
-			check(t, w.process().Disconnect(t.Context(), ours, nil))
+			w.disconnect(ours)
 			time.Sleep(time.Until(deleted.Add(3 * time.Minute)))
 			theirs := w.connect(w.Spec)
 			if !w.works(theirs) || w.deletions() != 2 {
@@ -247,8 +231,7 @@ func TestThrottledDisconnectSparesASuccessorWithAnotherAddress(t *testing.T) {
 // does not prove the address of the neighbor's endpoint, so that endpoint must stay.
 func TestRegistrationReadBeforeThrottlingDoesNotProveTheAddress(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}})
+	withTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}}, func(t *testing.T, w testbed) {
 		ours := w.Spec
 		ours.PrivateIPAddress = "10.0.0.50"
 		w.connect(ours)
@@ -256,10 +239,9 @@ func TestRegistrationReadBeforeThrottlingDoesNotProveTheAddress(t *testing.T) {
 			w.on(readsInterface).respond(azureDenied),
 			w.on(readsEndpoint(ours)).enableFor(8*time.Minute).respond(retryAfter(60)),
 		)
-		done := make(chan error, 1)
-		go func() { done <- client.Disconnect(t.Context(), ours, nil) }()
+		done := w.startDisconnect(client, ours)
 		time.Sleep(10 * time.Second)
-		check(t, w.process().Disconnect(t.Context(), ours, nil))
+		w.disconnect(ours)
 		time.Sleep(3 * time.Minute)
 		theirs := w.connect(w.Spec)
 		if !w.works(theirs) || w.deletions() != 2 {
@@ -275,8 +257,7 @@ func TestRegistrationReadBeforeThrottlingDoesNotProveTheAddress(t *testing.T) {
 // service with the same name, and registers it there. That endpoint must stay.
 func TestDisconnectSparesAnAliasThatAppearsWhileItWaitsForAzure(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}})
+	withTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 2 * time.Minute}}, func(t *testing.T, w testbed) {
 		first := w.alias(w.connect(w.Spec).ServiceID)
 		second, ids := w.another(simulator.Cluster{})
 		alias := w.alias(ids.ServiceID)
@@ -286,8 +267,7 @@ func TestDisconnectSparesAnAliasThatAppearsWhileItWaitsForAzure(t *testing.T) {
 			w.on(readsEndpoint(w.Spec), skipping(1)).enableFor(8*time.Minute).respond(retryAfter(60)),
 			w.on().rewrite(alias.Name, first.Name),
 		)
-		done := make(chan error, 1)
-		go func() { done <- client.Disconnect(t.Context(), w.Spec, nil) }()
+		done := w.startDisconnect(client, w.Spec)
 		time.Sleep(3 * time.Minute)
 		w.createInAzure(second, alias)
 		theirs := w.connect(second)
@@ -304,15 +284,13 @@ func TestDisconnectSparesAnAliasThatAppearsWhileItWaitsForAzure(t *testing.T) {
 // A concurrent Connect on the same client must not count its earlier reads as proof that the endpoint is ready.
 func TestRetriedDeletionRestartsAConcurrentConfirmation(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second, Steady: true}})
+	withTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second, Steady: true}}, func(t *testing.T, w testbed) {
 		w.connect(w.Spec)
 		time.Sleep(time.Hour)
 		check(t, w.Simulator.InjectFault(simulator.Fault{
 			Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindRefuse, Status: http.StatusServiceUnavailable, For: 50 * time.Second,
 		}))
-		done := make(chan error)
-		go func() { done <- w.Client.Disconnect(t.Context(), w.Spec, nil) }()
+		done := w.startDisconnect(w.Client, w.Spec)
 		time.Sleep(2 * time.Second)
 		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
 		check(t, err)

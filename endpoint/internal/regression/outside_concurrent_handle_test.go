@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -19,13 +18,11 @@ import (
 // Another goroutine must not get a connection string from the same Endpoint.
 func TestNoConnectionStringWhileDeleteIsRunning(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}})
+	withTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 75 * time.Second, Steady: true}}, func(t *testing.T, w testbed) {
 		ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
 		check(t, err)
 		time.Sleep(time.Hour)
-		deleted := make(chan error, 1)
-		go func() { deleted <- ep.Delete(t.Context(), nil) }() //nolint:staticcheck // deprecated, but still supported
+		deleted := w.startCall(ep, "Delete")
 		time.Sleep(time.Minute)
 		if len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
 			t.Error("the private endpoint has not been deleted yet")
@@ -47,43 +44,11 @@ func TestNoConnectionStringWhileADeletedEndpointIsBeingConfirmed(t *testing.T) {
 		ep, start := w.handle(client), time.Now()
 		check(t, client.Disconnect(t.Context(), w.Spec, nil))
 		replica.lagFor(110*time.Second - time.Since(start))
-		waited := make(chan error, 1)
-		go func() { waited <- ep.WaitUntilActive(t.Context(), nil) }()
+		waited := w.startCall(ep, "WaitUntilActive")
 		time.Sleep(10 * time.Second)
 		_, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
 		wantCode(t, err, endpoint.CodeNotReady)
-		if err := <-waited; !errors.Is(err, endpoint.CodeNotReady) {
-			t.Fatal("WaitUntilActive does not report the deletion:", err)
-		}
-		wantCode(t, err, endpoint.CodeNotReady)
-	})
-}
-
-// Disconnect deletes only the private endpoint, and an Endpoint is later obtained for the registration. Refresh
-// reads that registration, and Azure throttles its read for minutes. Meanwhile another team connects the name in
-// another subnet with the same IP address. TiDB Cloud then fails the repeated read. The parts of two endpoints
-// must not give a connection string.
-func TestNoConnectionStringAfterAThrottledRefreshFails(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		throttled := w.on(readsEndpoint(w.Spec)).later().respond(retryAfter(55))
-		client := w.process(
-			throttled,
-			w.on(toTiDB, throttled.hasFired, not(throttled.firedWithin(6*time.Minute))).respond(tidbUnavailable),
-		)
-		w.disconnectHalfway(client, w.Spec)
-		time.Sleep(time.Hour)
-		ep, theirs, refreshed := w.handle(client), w.Spec, make(chan error, 1)
-		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs"}), 1
-		throttled.enableFor(6 * time.Minute)
-		go func() { refreshed <- ep.Refresh(t.Context(), nil) }()
-		w.connect(theirs)
-		if err := <-refreshed; !errors.Is(err, endpoint.ErrTemporary) {
-			t.Fatal("Refresh does not report the outage:", err)
-		}
-		_, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
-		wantCode(t, err, endpoint.CodeNotReady)
+		wantCode(t, <-waited, endpoint.CodeNotReady)
 	})
 }
 
@@ -100,8 +65,7 @@ func TestThrottledDeleteOfALeftoverSparesANeighbor(t *testing.T) {
 		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"}), 1
 		ep, throttle := w.throttledHandle(readsEndpoint(w.Spec))
 		throttle(6 * time.Minute)
-		deleted := make(chan error, 1)
-		go func() { deleted <- ep.Delete(t.Context(), nil) }() //nolint:staticcheck // deprecated, but still supported
+		deleted := w.startCall(ep, "Delete")
 		_, connectErr := w.process().Connect(t.Context(), theirs, nil)
 		err := <-deleted
 		wantCode(t, err, endpoint.CodeMismatch)
@@ -128,8 +92,7 @@ func TestThrottledWaitUntilActiveOfALeftoverAdoptsNoNeighbor(t *testing.T) {
 		throttle(6 * time.Minute)
 		go func() { waited <- ep.WaitUntilActive(t.Context(), nil) }()
 		seen := w.connect(theirs)
-		err := <-waited
-		wantCode(t, err, endpoint.CodeMismatch)
+		wantCode(t, <-waited, endpoint.CodeMismatch)
 		wantCode(t, ep.Unregister(t.Context(), nil), endpoint.CodeMismatch)
 		w.wantWorking(seen)
 	})
@@ -141,10 +104,9 @@ func TestThrottledWaitUntilActiveOfALeftoverAdoptsNoNeighbor(t *testing.T) {
 func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 	t.Parallel()
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		w.deleteInAzure(w.Spec.EndpointID)
-		time.Sleep(time.Hour)
+		w.leaveRegistration()
 		moved, _ := w.another(simulator.Cluster{})
+		moved.PrivateIPAddress = "10.0.0.50" // at the old address, the old host name could still work
 		w.connect(moved)
 		findings := w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings
 		if len(findings) != 1 || !slices.Equal(findings[0].SafeToDelete, []endpoint.Origin{endpoint.OriginTiDBCloud}) {
@@ -165,7 +127,7 @@ func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 			cleaned <- err
 		}()
 		time.Sleep(time.Second)
-		check(t, w.process().Disconnect(t.Context(), moved, nil))
+		w.disconnect(moved)
 		w.unregister()
 		time.Sleep(130 * time.Second)
 		registration := w.connectByHand(w.Spec)
@@ -175,58 +137,37 @@ func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 	})
 }
 
-// The client deletes a private endpoint and fails to delete its registration. An hour later, Refresh reads that
+// Disconnect deletes the private endpoint and fails to delete its registration. An hour later, Refresh reads that
 // registration, and Azure throttles its read for minutes. Meanwhile another team connects the name in another
-// subnet, with the same IP address. The Endpoint must not give the connection string of the deleted endpoint.
+// subnet, with the same IP address. The parts of two endpoints must not give a connection string.
 func TestThrottledRefreshDoesNotReviveADeletedEndpoint(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		old := w.connect(w.Spec)
-		client, throttle := w.throttledClient(readsEndpoint(w.Spec))
-		w.disconnectHalfway(client, w.Spec)
-		time.Sleep(time.Hour)
-		ep, theirs, refreshed := w.handle(client), w.Spec, make(chan error, 1)
-		theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs"}), 1
-		throttle(6 * time.Minute)
-		go func() { refreshed <- ep.Refresh(t.Context(), nil) }()
-		w.connect(theirs)
-		check(t, <-refreshed)
-		text, err := ep.ConnectionString(endpoint.PossibleFormatValues()[0], nil)
-		wantCode(t, err, endpoint.CodeNotReady)
-		if strings.Contains(text, old.Connection.Host) {
-			t.Error("the Endpoint gives the connection string of the deleted endpoint:", text)
-		}
-	})
-}
-
-// Unregister reads its private endpoint, and Azure then throttles the read of the network interface for minutes.
-// Meanwhile the endpoint is disconnected, and over two minutes later another team uses the name in another subnet.
-// A concurrent WaitUntilActive reads that team's registration and times out. Unregister must spare the registration.
-func TestThrottledUnregisterSparesANeighborThatAConcurrentCallHasRead(t *testing.T) {
-	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		client, throttle := w.throttledClient(readsInterface)
-		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
-		check(t, err)
-		ep, err := service.CreateEndpoint(t.Context(), w.Spec, nil)
-		check(t, err)
-		w.connect(w.Spec)
-		theirs := w.Spec
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		throttle(7 * time.Minute)
-		unregistered := make(chan error, 1)
-		go func() { unregistered <- ep.Unregister(t.Context(), nil) }()
-		time.Sleep(time.Second)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		time.Sleep(130 * time.Second)
-		registration := w.connectByHand(theirs)
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-		defer cancel()
-		wantCode(t, ep.WaitUntilActive(ctx, nil), endpoint.CodeRateLimited)
-		wantCode(t, <-unregistered, endpoint.CodeMismatch)
-		time.Sleep(time.Hour)
-		w.wantActive(registration)
-	})
+	for name, want := range map[string]error{"the repeated read succeeds": nil, "TiDB Cloud fails the repeated read": endpoint.ErrTemporary} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			old := w.connect(w.Spec)
+			throttled := w.on(readsEndpoint(w.Spec)).later().respond(retryAfter(55))
+			outage := w.on(toTiDB, throttled.hasFired, not(throttled.firedWithin(6*time.Minute))).enable(want != nil).respond(tidbUnavailable)
+			client := w.process(throttled, outage)
+			w.disconnectHalfway(client, w.Spec)
+			time.Sleep(time.Hour)
+			ep, theirs := w.handle(client), w.Spec
+			theirs.SubnetID, theirs.MaxReplacements = w.subnet(simulator.VirtualNetwork{Name: "theirs"}), 1
+			throttled.enableFor(6 * time.Minute)
+			refreshed := w.startCall(ep, "Refresh")
+			w.connect(theirs)
+			if err := <-refreshed; !errors.Is(err, want) {
+				t.Fatalf("Refresh returns %v, want %v", err, want)
+			}
+			for _, format := range endpoint.PossibleFormatValues() {
+				text, err := ep.ConnectionString(format, nil)
+				wantCode(t, err, endpoint.CodeNotReady)
+				if strings.Contains(text, old.Connection.Host) {
+					t.Error("the Endpoint gives the connection string of the deleted endpoint:", text)
+				}
+			}
+		})
+	}
 }
 
 // Accept reads a new private endpoint, and Azure throttles the read of its network interface for minutes. Meanwhile
@@ -262,8 +203,7 @@ func TestAcceptAfterAThrottledInterfaceReadAdoptsNoNeighbor(t *testing.T) {
 // first team's Endpoint must spare the working connection.
 func TestUnregisterAfterAThrottledAcceptSparesANeighborThatAzureShowsAsPending(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 4 * time.Minute}})
+	withTestbed(t, simulator.Options{Record: true, Durations: simulator.Durations{Approval: 4 * time.Minute}}, func(t *testing.T, w testbed) {
 		theirs := w.Spec
 		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
 		ep, accepted := w.deleteDuringAThrottledAccept()
@@ -299,12 +239,9 @@ func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 			}
 			replica := w.remember(func(client *endpoint.Client) { w.handle(client) })
 
-			spec, replaced := w.Spec, make(chan error, 1)
+			spec := w.Spec
 			spec.MaxReplacements = 1
-			go func() {
-				_, err := w.process().Connect(t.Context(), spec, nil)
-				replaced <- err
-			}()
+			replaced := w.startConnect(w.process(), spec)
 			for w.stateOf(orphan) != "DELETING" {
 				time.Sleep(time.Second)
 			}
@@ -328,25 +265,39 @@ func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 
 // Unregister reads its private endpoint, and Azure then throttles the read of the network interface for minutes.
 // Meanwhile the endpoint is disconnected, and over two minutes later another team uses the name in another
-// subnet. Unregister must spare that team's registration.
+// subnet. Unregister must spare that team's registration, even if a concurrent WaitUntilActive has read it.
 func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
 	t.Parallel()
-	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
-		w.connect(w.Spec)
-		theirs := w.Spec
-		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
-		ep, throttle := w.throttledHandle(readsInterface)
-		throttle(7 * time.Minute)
-		unregistered := make(chan error, 1)
-		go func() { unregistered <- ep.Unregister(t.Context(), nil) }()
-		time.Sleep(time.Second)
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
-		time.Sleep(130 * time.Second)
-		registration := w.connectByHand(theirs)
-		wantCode(t, <-unregistered, endpoint.CodeMismatch)
-		time.Sleep(time.Hour)
-		w.wantActive(registration)
-	})
+	for name, concurrent := range map[string]bool{"alone": false, "with a concurrent call": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			client, throttle := w.throttledClient(readsInterface)
+			var ep *endpoint.Endpoint
+			if concurrent { // this Endpoint does not know its registration
+				service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+				check(t, err)
+				ep, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+				check(t, err)
+			}
+			if w.connect(w.Spec); ep == nil {
+				ep = w.handle(client)
+			}
+			throttle(7 * time.Minute)
+			unregistered := w.startCall(ep, "Unregister")
+			time.Sleep(time.Second)
+			w.disconnect(w.Spec)
+			time.Sleep(130 * time.Second)
+			registration := w.connectByHand(w.inAnotherNetwork())
+			if concurrent {
+				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				defer cancel()
+				wantCode(t, ep.WaitUntilActive(ctx, nil), endpoint.CodeRateLimited)
+			}
+			wantCode(t, <-unregistered, endpoint.CodeMismatch)
+			time.Sleep(time.Hour)
+			w.wantActive(registration)
+		})
+	}
 }
 
 // Unregister is called for a rejected endpoint, and one cloud throttles its first read for minutes.
@@ -354,18 +305,13 @@ func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
 // Unregister must spare it.
 func TestThrottledUnregisterSparesAReplacement(t *testing.T) {
 	t.Parallel()
-	for _, cloud := range []string{"Azure", "TiDB Cloud"} {
+	for cloud, path := range map[string]string{"Azure": "/privateEndpoints/tidb", "TiDB Cloud": "/privateEndpointConnections"} {
 		bubble(t, cloud, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			w.reject(w.Spec)
 			time.Sleep(time.Hour)
-			ep, throttle := w.throttledHandle(func(r *http.Request) bool {
-				if cloud == "Azure" {
-					return readsEndpoint(w.Spec)(r)
-				}
-				return r.Method == http.MethodGet && strings.Contains(r.URL.Path, "/privateEndpointConnections")
-			})
+			ep, throttle := w.throttledHandle(func(r *http.Request) bool { return gets(r) && pathHas(path)(r) })
 			throttle(6 * time.Minute)
 			spec, unregistered := w.Spec, make(chan error, 1)
 			spec.MaxReplacements = 1
@@ -391,12 +337,9 @@ func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
 			old := w.connect(w.Spec)
 			w.reject(w.Spec)
 			time.Sleep(time.Hour)
-			ep, spec, replaced := w.handle(w.Client), w.Spec, make(chan error, 1)
+			ep, spec := w.handle(w.Client), w.Spec
 			spec.MaxReplacements = 1
-			go func() {
-				_, err := w.process().Connect(t.Context(), spec, nil)
-				replaced <- err
-			}()
+			replaced := w.startConnect(w.process(), spec)
 			for w.stateOf(old.Connection.ID) != "" {
 				time.Sleep(time.Second)
 			}

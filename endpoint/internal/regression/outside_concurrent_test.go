@@ -12,8 +12,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The last look of a confirmation has read TiDB Cloud (FAILED) when its read of Azure is held up.
-// Meanwhile another program repairs the endpoint. The working endpoint must not be deleted.
+// The last check of a confirmation has read TiDB Cloud (FAILED) when its read of Azure is throttled.
+// Meanwhile another client repairs the endpoint. The working endpoint must not be deleted.
 func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 	t.Parallel()
 	for name, run := range map[string]func(*testing.T, *endpoint.Client, endpoint.Spec){
@@ -45,7 +45,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 			done := make(chan struct{})
 			go func() { defer close(done); run(t, client, spec) }()
 			time.Sleep(121 * time.Second)
-			check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+			w.disconnect(w.Spec)
 			repaired := w.connect(w.Spec)
 			if !time.Now().Before(end) || !w.works(repaired) {
 				t.Fatal("the repair ended late", time.Since(end))
@@ -67,7 +67,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 			}
 			time.Sleep(time.Until(step.Next))
 		}
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		w.disconnect(w.Spec)
 		repaired := w.connect(w.Spec)
 		time.Sleep(time.Hour)
 		reload(t, fleet)
@@ -86,22 +86,17 @@ func TestMismatchDuringAReplacementNamesTheRegistrationThatRemains(t *testing.T)
 	for _, name := range []string{"same cluster", "another cluster"} {
 		bubble(t, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
-			spec, theirs, service := w.failAcceptance(), w.Spec, w.ServiceID
+			spec, theirs := w.failAcceptance(), w.inAnotherNetwork()
 			registration := w.Simulator.Snapshot().Connections[0].ID
-			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
 			_, other := w.another(simulator.Cluster{})
 			deletion := w.on(deletes)
 			client := w.process(w.on(toAzure, deletion.firedWithin(5*time.Minute)).respond(retryAfter(60)), deletion)
-			done := make(chan error, 1)
-			go func() {
-				_, err := client.Connect(t.Context(), spec, nil)
-				done <- err
-			}()
+			done := w.startConnect(client, spec)
 			for len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
 				time.Sleep(time.Second)
 			}
 			if time.Sleep(3 * time.Minute); name == "same cluster" {
-				w.createInAzure(theirs, service)
+				w.createInAzure(theirs, w.ServiceID)
 			} else {
 				w.createInAzure(theirs, w.alias(other.ServiceID))
 			}
@@ -180,13 +175,9 @@ func TestThrottledReplacementSparesARepairedEndpointWithACustomInterface(t *test
 		w.Spec.CustomNetworkInterfaceName = "orders-nic"
 		spec := w.failAcceptance()
 		client, throttled := w.throttledTwice(confirmingReads)
-		done := make(chan error, 1)
-		go func() {
-			_, err := client.Connect(t.Context(), spec, nil)
-			done <- err
-		}()
+		done := w.startConnect(client, spec)
 		<-throttled
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		w.disconnect(w.Spec)
 		repaired := w.connect(w.Spec)
 		if !w.works(repaired) || w.deletions() != 2 {
 			t.Fatal("the repair did not end while Azure was throttling")
@@ -222,7 +213,7 @@ func TestThrottledRoleCheckDoesNotReviveADeletedRegistration(t *testing.T) {
 			done <- err
 		}()
 		<-throttled
-		check(t, w.process().Disconnect(t.Context(), w.Spec, nil))
+		w.disconnect(w.Spec)
 		current := w.connect(w.Spec).Connection
 		check(t, <-done)
 		if got := ep.Snapshot().Connection; got.ID != current.ID {

@@ -61,8 +61,14 @@ func (w testbed) wantRemoveToSpare(fleet *endpoint.Fleet, theirs endpoint.Endpoi
 	if err := fleet.Members()[0].Err; !errors.Is(err, endpoint.ErrMismatch) {
 		w.t.Fatalf("the error is %v, want ErrMismatch", err)
 	}
+	w.wantRemovalToFail(w.Client, fleet, theirs)
+}
+
+// wantRemovalToFail removes a member, which must report a mismatch and keep the neighbor's endpoint.
+func (w testbed) wantRemovalToFail(client *endpoint.Client, fleet *endpoint.Fleet, theirs endpoint.EndpointSnapshot) {
+	w.t.Helper()
 	fleet.Remove(theirs.ID)
-	finishSaved(w.t, w.Client, fleet)
+	finishSaved(w.t, client, fleet)
 	w.wantWorking(theirs)
 	wantMembers(w.t, fleet, "tidb: removing Mismatch")
 }

@@ -96,6 +96,19 @@ func (w testbed) connect(spec endpoint.Spec) endpoint.EndpointSnapshot {
 	return ep.Snapshot()
 }
 
+// disconnect disconnects an endpoint in a separate process.
+func (w testbed) disconnect(spec endpoint.Spec) {
+	w.t.Helper()
+	check(w.t, w.process().Disconnect(w.t.Context(), spec, nil))
+}
+
+// inAnotherNetwork adds a neighbor's virtual network, and returns the testbed's spec with its subnet.
+func (w testbed) inAnotherNetwork() endpoint.Spec {
+	spec := w.Spec
+	spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
+	return spec
+}
+
 // createInAzure creates the private endpoint of a spec as the portal or Terraform does.
 func (w testbed) createInAzure(spec endpoint.Spec, service privatelink.Service) privatelink.PrivateEndpoint {
 	w.t.Helper()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -58,9 +59,7 @@ func check(t *testing.T, err error) {
 }
 
 // wire carries requests to the simulated clouds.
-type wire func(*http.Request) (*http.Response, error)
-
-func (w wire) Do(r *http.Request) (*http.Response, error) { return w(r) }
+type wire = fixture.TransportFunc
 
 // another adds a cluster and returns the testbed's spec for it.
 func (w testbed) another(cluster simulator.Cluster) (endpoint.Spec, simulator.ClusterIDs) {
@@ -161,4 +160,26 @@ func (w testbed) client(key simulator.APIKey, faults ...*fault) *endpoint.Client
 	client, err := endpoint.NewClientWithCredentials(w.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}})
 	check(w.t, err)
 	return client
+}
+
+// inBackground starts a call, and returns the channel that receives its error.
+func inBackground(call func() error) <-chan error {
+	done := make(chan error, 1)
+	go func() { done <- call() }()
+	return done
+}
+
+func (w testbed) startConnect(client *endpoint.Client, spec endpoint.Spec) <-chan error {
+	return inBackground(func() error {
+		_, err := client.Connect(w.t.Context(), spec, nil)
+		return err
+	})
+}
+
+func (w testbed) startDisconnect(client *endpoint.Client, spec endpoint.Spec) <-chan error {
+	return inBackground(func() error { return client.Disconnect(w.t.Context(), spec, nil) })
+}
+
+func (w testbed) startCall(ep *endpoint.Endpoint, method string) <-chan error {
+	return inBackground(func() error { return w.call(ep, method) })
 }
