@@ -1,8 +1,6 @@
 package endpoint_test
 
 import (
-	"bytes"
-	"io"
 	"net"
 	"net/http"
 	"regexp"
@@ -117,10 +115,9 @@ func TestInspectInSeveralBubbles(t *testing.T) {
 				return nil, err
 			}
 			resp.Header.Del(simulatedBy) // as from real clouds, or nothing would be looked up
-			body, err := io.ReadAll(resp.Body)
-			body = bytes.ReplaceAll(body, []byte(`"port":4000`), []byte(`"port":`+port))
-			resp.Body = io.NopCloser(bytes.NewReader(host.ReplaceAll(body, []byte(`"host":"localhost"`))))
-			return resp, err
+			return fixture.EditBody(resp, func(body string) string {
+				return host.ReplaceAllString(strings.ReplaceAll(body, `"port":4000`, `"port":`+port), `"host":"localhost"`)
+			})
 		})
 	}
 	for range 3 {

@@ -1,12 +1,11 @@
 package chaos
 
 import (
-	"bytes"
 	"encoding/json"
-	"io"
 	"net/http"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
 )
 
@@ -49,24 +48,20 @@ func lieKinds() (kinds []chaosKind) {
 	return kinds
 }
 
-// altered returns the reply of pass with another body.
+// altered returns the response of pass with another body.
 func altered(pass func() (*http.Response, error), change func(body any)) (*http.Response, error) {
 	resp, err := pass()
 	if err != nil || resp.StatusCode >= 300 {
 		return resp, err
 	}
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		return nil, err
-	}
-	var body any
-	if json.Unmarshal(text, &body) == nil { // else there is none
+	return fixture.EditBody(resp, func(text string) string {
+		var body any
+		if json.Unmarshal([]byte(text), &body) != nil {
+			return text // the response has no body
+		}
 		change(body)
-		text = must(json.Marshal(body))
-	}
-	resp.Body, resp.ContentLength = io.NopCloser(bytes.NewReader(text)), int64(len(text))
-	resp.Header.Del("Content-Length")
-	return resp, nil
+		return string(must(json.Marshal(body)))
+	})
 }
 
 // eachText replaces texts below a decoded value.

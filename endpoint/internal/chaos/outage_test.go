@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -10,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
 )
 
@@ -50,8 +50,7 @@ func outageKinds() []chaosKind {
 					return resp, err
 				}
 				if other := w.otherReply(r); other != nil {
-					resp.Body, resp.ContentLength = io.NopCloser(bytes.NewReader(other)), int64(len(other))
-					resp.Header.Del("Content-Length")
+					return fixture.EditBody(resp, func(string) string { return string(other) })
 				}
 				return resp, nil
 			}},
@@ -108,15 +107,12 @@ func (w *chaosWorld) keep(kind traffic.Request, pass func() (*http.Response, err
 	if err != nil || resp.StatusCode >= 300 || !w.mixes || !kind.Reads() {
 		return resp, err
 	}
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		return nil, err
-	}
-	resp.Body = io.NopCloser(bytes.NewReader(body))
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.replies[resp.Request.URL.Path] = body
-	return resp, nil
+	return fixture.EditBody(resp, func(body string) string {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.replies[resp.Request.URL.Path] = []byte(body)
+		return body
+	})
 }
 
 // otherReply returns the last reply to a question of the same kind about something else, nil if

@@ -258,7 +258,7 @@ func TestOneFailedRequestIsRetried(t *testing.T) {
 						m := newManaged(t, fixture.Options{Transport: func(sim *simulator.Simulator) policy.Transporter {
 							return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 								if sent++; sent == failing+1 {
-									return reply(r, status, `{"error":{"code":"InvalidAuthenticationToken"}}`), nil
+									return fixture.Respond(status, `{"error":{"code":"InvalidAuthenticationToken"}}`)(r)
 								}
 								return sim.Do(r)
 							})

@@ -3,7 +3,6 @@ package reconcile_test
 import (
 	"context"
 	"errors"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -16,11 +15,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
-
-// reply returns a JSON response in a cloud's place.
-func reply(r *http.Request, status int, body string) *http.Response {
-	return &http.Response{StatusCode: status, Request: r, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body))}
-}
 
 func wantLeft(t testing.TB, w *fixture.Clouds, endpoints, registrations int) {
 	t.Helper()
@@ -133,7 +127,7 @@ func TestRemovalWithoutAccessToTheResourceGroup(t *testing.T) {
 				m := newManaged(t, fixture.Options{Transport: func(sim *simulator.Simulator) policy.Transporter {
 					return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 						if denied && r.URL.Host == fixture.AzureHost {
-							return reply(r, http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"No role."}}`), nil
+							return fixture.Respond(http.StatusForbidden, `{"error":{"code":"AuthorizationFailed","message":"No role."}}`)(r)
 						}
 						return sim.Do(r)
 					})

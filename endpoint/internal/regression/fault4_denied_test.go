@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -203,7 +204,7 @@ func TestErrorSaysWhichSideRemains(t *testing.T) {
 					w.reject(w.Spec)
 				}
 				deletion := w.on(deletes).after(func() {})
-				denied := jsonResponse(http.StatusForbidden, `{"code":7,"error":{"code":"AuthorizationFailed","message":"denied"}}`)
+				denied := fixture.Respond(http.StatusForbidden, `{"code":7,"error":{"code":"AuthorizationFailed","message":"denied"}}`)
 				client := w.process(w.on(pathHas(test.denied), deletion.hasFired).respond(denied), deletion)
 				err := remove(t, client, fleet)
 				wantCode(t, err, endpoint.CodePermissionDenied)
@@ -229,7 +230,7 @@ func TestRoleCheckFailsClosed(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				fleet := fleetOf(t, w.Spec)
 				finish(t, w.Client, fleet)
-				response := jsonResponse(status, `{}`)
+				response := fixture.Respond(status, `{}`)
 				if status == 0 {
 					response = connectionReset
 				}

@@ -1,14 +1,16 @@
 package regression
 
 import (
-	"io"
 	"net/http"
 	"path"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 )
 
 // fault changes the requests of a client that match all of its conditions. It can do what a
@@ -170,13 +172,12 @@ func (f *fault) edit(change func(body string) string) *fault {
 		if err != nil || response.StatusCode >= http.StatusMultipleChoices {
 			return response, err
 		}
-		data, err := io.ReadAll(response.Body)
-		body := string(data)
-		if changed := change(body); changed != body && f.fire() {
-			body = changed
-		}
-		response.Body, response.ContentLength = io.NopCloser(strings.NewReader(body)), int64(len(body))
-		return response, err
+		return fixture.EditBody(response, func(body string) string {
+			if changed := change(body); changed != body && f.fire() {
+				return changed
+			}
+			return body
+		})
 	}
 	return f
 }
@@ -191,14 +192,10 @@ func (f *fault) omit(field string) *fault { return f.rewrite(`"`+field+`":`, `"o
 
 // wrap returns next with the fault in front of it.
 func (f *fault) wrap(next wire) wire {
-	return func(r *http.Request) (*http.Response, error) {
-		for _, matches := range f.conditions {
-			if !matches(r) {
-				return next(r)
-			}
-		}
-		return f.action(r, next)
+	matchesAll := func(r *http.Request) bool {
+		return !slices.ContainsFunc(f.conditions, func(matches condition) bool { return !matches(r) })
 	}
+	return next.Divert(matchesAll, func(r *http.Request) (*http.Response, error) { return f.action(r, next) })
 }
 
 func TestFaultIsMissedUnlessItHasAnEffect(t *testing.T) {

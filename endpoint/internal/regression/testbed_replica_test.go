@@ -1,13 +1,12 @@
 package regression
 
 import (
-	"bytes"
-	"io"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 )
 
 // rememberReady returns a replica that has stored the reads of the testbed's ready endpoint.
@@ -42,10 +41,10 @@ func (r *replica) record() *fault {
 		if err != nil || response.StatusCode != http.StatusOK {
 			return response, err
 		}
-		body, err := io.ReadAll(response.Body)
-		r.bodies.Store(request.URL.String(), string(body))
-		response.Body = io.NopCloser(bytes.NewReader(body))
-		return response, err
+		return fixture.EditBody(response, func(body string) string {
+			r.bodies.Store(request.URL.String(), body)
+			return body
+		})
 	})
 }
 
@@ -57,7 +56,7 @@ func (r *replica) serve(conditions ...condition) *fault {
 	}
 	return r.w.on(append(conditions, gets, stored)...).respond(func(request *http.Request) (*http.Response, error) {
 		body, _ := r.bodies.Load(request.URL.String())
-		return jsonResponse(http.StatusOK, body.(string))(request)
+		return fixture.Respond(http.StatusOK, body.(string))(request)
 	})
 }
 

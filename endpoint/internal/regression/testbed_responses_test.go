@@ -3,41 +3,31 @@ package regression
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 var (
-	noEndpoints      = jsonResponse(http.StatusOK, `{"value":[]}`)
+	noEndpoints      = fixture.Respond(http.StatusOK, `{"value":[]}`)
 	azureNotFound    = azureError(http.StatusNotFound, "ResourceNotFound")
 	azureDenied      = azureError(http.StatusForbidden, "AuthorizationFailed")
 	azureUnavailable = azureError(http.StatusServiceUnavailable, "ServiceUnavailable")
 	azureTimeout     = azureError(http.StatusGatewayTimeout, "GatewayTimeout")
 
-	noRegistrations = jsonResponse(http.StatusOK, `{"privateEndpointConnections":[]}`)
-	unreadyService  = jsonResponse(http.StatusOK, `{"state":"CREATING","cloudProvider":"azure","regionId":"azure-eastus2"}`)
-	tidbNotFound    = jsonResponse(http.StatusNotFound, `{"code":49900004,"message":"record not found"}`)
-	tidbDenied      = jsonResponse(http.StatusForbidden, `{"code":403,"message":"permission denied"}`)
-	tidbUnavailable = jsonResponse(http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
-	tidbTimeout     = jsonResponse(http.StatusGatewayTimeout, `{"code":504,"message":"timeout"}`)
+	noRegistrations = fixture.Respond(http.StatusOK, `{"privateEndpointConnections":[]}`)
+	unreadyService  = fixture.Respond(http.StatusOK, `{"state":"CREATING","cloudProvider":"azure","regionId":"azure-eastus2"}`)
+	tidbNotFound    = fixture.Respond(http.StatusNotFound, `{"code":49900004,"message":"record not found"}`)
+	tidbDenied      = fixture.Respond(http.StatusForbidden, `{"code":403,"message":"permission denied"}`)
+	tidbUnavailable = fixture.Respond(http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
+	tidbTimeout     = fixture.Respond(http.StatusGatewayTimeout, `{"code":504,"message":"timeout"}`)
 )
 
-func jsonResponse(status int, body string) wire {
-	return func(r *http.Request) (*http.Response, error) {
-		return &http.Response{
-			StatusCode: status, Request: r, Header: http.Header{"Content-Type": {"application/json"}},
-			Body: io.NopCloser(strings.NewReader(body)), ContentLength: int64(len(body)),
-		}, nil
-	}
-}
-
 func azureError(status int, code string) wire {
-	return jsonResponse(status, fmt.Sprintf(`{"error":{"code":%q,"message":%q}}`, code, http.StatusText(status)))
+	return fixture.Respond(status, fmt.Sprintf(`{"error":{"code":%q,"message":%q}}`, code, http.StatusText(status)))
 }
 
 // retryAfter throttles a request.

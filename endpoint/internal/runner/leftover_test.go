@@ -1,9 +1,7 @@
 package runner_test
 
 import (
-	"bytes"
 	"errors"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -242,7 +240,7 @@ func TestFailedDeletionIsConfirmed(t *testing.T) {
 					case r.Method != http.MethodGet || r.URL.Path != w.Spec.EndpointID.String() || time.Now().After(until):
 						return w.Sim.Do(r)
 					}
-					return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(body)), Request: r}, nil
+					return fixture.Respond(http.StatusOK, string(body))(r)
 				})
 				w.UseTransport(t, odd, w.Sim.Account().APIKey, policy.RetryOptions{})
 				var err error

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"regexp"
@@ -25,10 +24,9 @@ import (
 // timed is a simulator whose responses a test can rewrite for a while.
 type timed struct {
 	*endpointtest.Clouds
-	t        *testing.T
-	failFast bool
-	// respond, if not nil, returns the response in place of the simulator.
-	respond fixture.TransportFunc
+	t         *testing.T
+	failFast  bool
+	transport fixture.TransportFunc // of the clients that process creates
 }
 
 // deletedInAzure is the state of an ACTIVE registration without a private endpoint.
@@ -44,6 +42,7 @@ func newTimed(t *testing.T, state simulator.EndpointState, failFast bool) *timed
 		return w
 	}
 	w := &timed{Clouds: endpointtest.ForTest(t, nil), t: t, failFast: failFast}
+	w.transport = w.Simulator.Do
 	if state != "" {
 		var err error
 		w.Spec, err = w.AddEndpoint("orders", state)
@@ -52,16 +51,9 @@ func newTimed(t *testing.T, state simulator.EndpointState, failFast bool) *timed
 	return w
 }
 
-func (w *timed) Do(r *http.Request) (*http.Response, error) {
-	if w.respond != nil {
-		return w.respond(r)
-	}
-	return w.Simulator.Do(r)
-}
-
 // process returns a client that remembers nothing.
 func (w *timed) process() *endpoint.Client {
-	options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: w}, FailFast: w.failFast}
+	options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: w.transport}, FailFast: w.failFast}
 	client, err := endpoint.NewClientWithCredentials(w.AzureCredential, w.TiDBCredential, options)
 	fixture.Check(w.t, err)
 	return client
@@ -101,30 +93,21 @@ func (w *timed) contents() string {
 	return strings.Join(all, " ")
 }
 
-// intercept responds to the requests whose method and URL match a pattern, until the time has passed.
-func (w *timed) intercept(pattern string, lasts time.Duration, status int, body string) {
+// intercept diverts the requests whose method and URL match a pattern, until the time has passed.
+func (w *timed) intercept(pattern string, lasts time.Duration, to fixture.TransportFunc) {
 	until, matches := time.Now().Add(lasts), regexp.MustCompile(pattern)
-	w.respond = func(r *http.Request) (*http.Response, error) {
-		if !time.Now().Before(until) || !matches.MatchString(r.Method+" "+r.URL.String()) {
-			return w.Simulator.Do(r)
-		}
-		return &http.Response{StatusCode: status, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body)), Request: r}, nil
-	}
+	w.transport = w.transport.Divert(func(r *http.Request) bool {
+		return time.Now().Before(until) && matches.MatchString(r.Method+" "+r.URL.String())
+	}, to)
 }
 
 // rewrite replaces text in the responses of TiDB Cloud until the time has passed.
 func (w *timed) rewrite(lasts time.Duration, from, to string) {
-	until := time.Now().Add(lasts)
-	w.respond = func(r *http.Request) (*http.Response, error) {
-		if time.Now().Before(until) {
-			return fixture.Rewrite(fixture.TiDBHost, from, to)(w.Simulator).Do(r)
-		}
-		return w.Simulator.Do(r)
-	}
+	w.intercept("", lasts, fixture.Rewrite(fixture.TiDBHost, from, to)(w.Simulator).Do)
 }
 
 func (w *timed) hideInAzure(lasts time.Duration) {
-	w.intercept(`^GET .*/privateEndpoints/`, lasts, http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`)
+	w.intercept(`^GET .*/privateEndpoints/`, lasts, fixture.Respond(http.StatusNotFound, `{"error":{"code":"ResourceNotFound","message":"not found"}}`))
 }
 
 func (w *timed) clash() {
@@ -259,7 +242,7 @@ func TestLateClouds(t *testing.T) {
 	connect, disconnect := (*timed).connect, (*timed).disconnect
 	reject := func(status int, lasts time.Duration) func(*timed) {
 		return func(w *timed) {
-			w.intercept(`^POST .*/privateEndpointConnections$`, lasts, status, fmt.Sprintf(`{"code":%d,"message":"no such endpoint","details":[]}`, status))
+			w.intercept(`^POST .*/privateEndpointConnections$`, lasts, fixture.Respond(status, fmt.Sprintf(`{"code":%d,"message":"no such endpoint","details":[]}`, status)))
 		}
 	}
 	hide := func(lasts time.Duration) func(*timed) { return func(w *timed) { w.hideInAzure(lasts) } }
@@ -267,7 +250,7 @@ func TestLateClouds(t *testing.T) {
 		return func(w *timed) { w.rewrite(lasts, from, to) }
 	}
 	unlist := func(w *timed) {
-		w.intercept(`^GET .*/privateEndpointConnections\?`, 90*time.Second, http.StatusOK, `{"privateEndpointConnections":[]}`)
+		w.intercept(`^GET .*/privateEndpointConnections\?`, 90*time.Second, fixture.Respond(http.StatusOK, `{"privateEndpointConnections":[]}`))
 	}
 	for name, test := range map[string]struct {
 		state simulator.EndpointState
