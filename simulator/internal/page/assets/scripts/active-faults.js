@@ -1,13 +1,12 @@
 // Active faults, whether they were injected in the web UI or by another client.
 import { html } from '../preact-htm.js';
 import { call, clouds, command } from './api.js';
-import { clusterName } from './entries.js';
 import { faultName } from './commands.js';
 import { Do } from './components.js';
 import { link } from './routing.js';
 import { now, persons, store } from './store.js';
 import { countdown, useTick } from './time.js';
-import { many, nameOf } from './rows.js';
+import { clusterName, many, nameOf } from './rows.js';
 
 /**
  * Active is a fault that is in effect. id is the simulator's fault ID or the name of a setting.

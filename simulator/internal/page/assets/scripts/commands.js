@@ -1,9 +1,8 @@
 // Timeline text for control API commands and faults.
 import { clouds } from './api.js';
-import { clusterName } from './entries.js';
 import { persons } from './store.js';
 import { span } from './time.js';
-import { find, nameOf } from './rows.js';
+import { clusterName, find, nameOf } from './rows.js';
 
 /** milliseconds reads a duration as Go writes it, such as 1h2m3.5s. @param {string | undefined} text */
 function milliseconds(text = '') {
@@ -81,15 +80,10 @@ const sentences = {
   ReleaseService: (a) => ['resumed creation of the endpoint service for', clusterName(a.clusterId)],
 };
 
-/**
- * commandDeed fills in the timeline entry for a command.
- * @param {import('./store.js').Entry} e
- * @param {import('./entries.js').Deed} deed
- * @returns {import('./entries.js').Deed}
- */
-export function commandDeed(e, deed) {
+/** commandDeed returns the fields of a timeline entry that describe a command. @param {import('./store.js').Entry} e */
+export function commandDeed(e) {
   const args = JSON.parse(e.Arguments || '{}'), name = e.Command || '';
   const [verb, subject, tail = '', result = 'Done'] = sentences[name]?.(args) || [`ran ${name}`, ''];
   const id = args.endpointId || args.resourceId || '';
-  return { ...deed, seed: e.Caller === 'back door' && /^Add/.test(name), verb, subject: subject || nameOf(id), tail, result, key: id.toLowerCase(), bad: ['Outage', 'Throttled', 'Slow', 'Fault', 'Full', 'Stale'].includes(result) };
+  return { seed: e.Caller === 'back door' && /^Add/.test(name), verb, subject: subject || nameOf(id), tail, result, key: id.toLowerCase(), bad: ['Outage', 'Throttled', 'Slow', 'Fault', 'Full', 'Stale'].includes(result) };
 }

@@ -1,7 +1,7 @@
 // Converts journal entries to timeline entries.
 import { store } from './store.js';
 import { clouds } from './api.js';
-import { endpoints, find, nameOf } from './rows.js';
+import { clusterName, endpoints, find, nameOf } from './rows.js';
 import { commandDeed } from './commands.js';
 
 /**
@@ -29,16 +29,6 @@ export const brokenStates = ['Rejected', 'Disconnected', 'Failed', 'Wrong addres
 const past = /** @type {Record<string, string>} */ ({ read: 'read', 'sign in': 'signed in', verify: 'verified' });
 /** @param {string} verb */
 const did = (verb) => past[verb] || verb.replace(/^\w+/, (w) => w.replace(/e$/, '') + 'ed');
-
-/** clusterName returns a cluster's display name. @param {string | undefined} id */
-export function clusterName(id = '') {
-  if (named !== store.snapshot) {
-    named = store.snapshot;
-    clusterNames = new Map(named?.clusters.map((c) => [c.id, c.displayName]));
-  }
-  return clusterNames.get(id) || 'a deleted cluster';
-}
-let named = /** @type {import('./store.js').Snapshot | null} */ (null), clusterNames = /** @type {Map<string, string>} */ (new Map());
 
 /** types are the display names of resource types. @type {Record<string, string>} */
 const types = { virtualNetworks: 'virtual network', subnets: 'subnet', resourceGroups: 'resource group', resourcegroups: 'resource group', clusters: 'cluster', tidbNodeGroups: 'node group', privateDnsZones: 'DNS zone', privateLinkServices: 'endpoint service' };
@@ -147,7 +137,7 @@ export function deeds() {
   const list = [];
   for (const e of told) {
     if (e.Method || !e.Resource) {
-      const deed = e.Method ? requestDeed(e) : commandDeed(e, baseOf(e));
+      const deed = e.Method ? requestDeed(e) : { ...baseOf(e), ...commandDeed(e) };
       known.set(e.Number, deed);
       list.push(deed);
       // HTTP Digest responds to the first request with 401, which is not a failure.
@@ -165,7 +155,7 @@ export function deeds() {
     if (registered && deed?.endpoint && !store.owners.has(registered)) store.owners.set(registered, deed.endpoint); // the registration may already be deleted
     const effect = effectOf(e);
     if (!deed) { // caused by a Simulator method, by the cloud itself, or by a request that is no longer in the journal
-      deed = e.Command ? commandDeed({ ...e, Arguments: '' }, baseOf(e)) : { ...baseOf(e), who: effect.who, kind: 'cloud', minor: effect.minor, verb: effect.what || `changed ${nameOf(e.Resource)}`, result: effect.word };
+      deed = e.Command ? { ...baseOf(e), ...commandDeed({ ...e, Arguments: '' }) } : { ...baseOf(e), who: effect.who, kind: 'cloud', minor: effect.minor, verb: effect.what || `changed ${nameOf(e.Resource)}`, result: effect.word };
       known.set(cause, deed);
       list.push(deed);
       if (!e.Command) { deed.key = effect.key; deed.subject = effect.key ? nameOf(endpointOf(e.Resource)) : ''; continue; }

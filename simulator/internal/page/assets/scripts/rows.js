@@ -100,6 +100,16 @@ function rowOf(e, here, owner) {
   return { ...r, word, tone, why, text, task };
 }
 
+/** clusterName returns a cluster's display name. @param {string | undefined} id */
+export function clusterName(id = '') {
+  if (named !== store.snapshot) {
+    named = store.snapshot;
+    clusterNames = new Map(named?.clusters.map((c) => [c.id, c.displayName]));
+  }
+  return clusterNames.get(id) || 'a deleted cluster';
+}
+let named = /** @type {import('./store.js').Snapshot | null} */ (null), clusterNames = /** @type {Map<string, string>} */ (new Map());
+
 /** others is the heading for endpoints that do not point to a cluster. */
 export const others = 'Other services';
 
