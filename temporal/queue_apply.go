@@ -8,9 +8,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
-// apply makes the calls of each endpoint in their order. Refused are the members that the fleet does
-// not release or remove, and those whose last specs it rejects: Set's validator has checked them, but maybe
-// that of another version. Unknown are the endpoints to remove or to release that the fleet does not have.
+// apply makes the calls of each endpoint in order. refused contains the members that the fleet does not
+// release or remove, and those whose last spec it rejects. A spec can be invalid here if another version
+// has validated it. unknown contains the endpoints to remove or release that the fleet does not have.
 func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []EndpointID) {
 	flat, byKey := c.flat(), c.sequences()
 	p := player{fleet: fleet, unknown: map[*sequence]bool{}}

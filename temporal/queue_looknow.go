@@ -12,20 +12,20 @@ import (
 // The states of a LookNow call for one endpoint. Histories store these letters.
 const (
 	lookPending = 'P'
-	// lookLostFirst means that a lost step took the look before any Set or Release of its endpoint.
+	// lookLostFirst means that a lost step applied the call before any Set or Release of its endpoint.
 	lookLostFirst = 'F'
-	// lookLostLater means that a lost step took the look after such a call.
+	// lookLostLater means that a lost step applied the call after a Set or Release.
 	lookLostLater = 'L'
 )
 
-// look is a LookNow for one endpoint. It repeats a removal that failed with a mismatch, so a lost step
-// that took it may have deleted something. Further looks add nothing to the first one that was lost.
+// look is a LookNow call for one endpoint. It repeats a removal that failed with a mismatch, so a lost step
+// that applied it may have deleted something. Further calls add nothing to the first one that was lost.
 type look struct {
 	id    EndpointID
 	state byte
 }
 
-// looks are the looks of a change by the keys of their endpoints.
+// looks contains the LookNow calls of a change, by endpoint key.
 type looks map[string]look
 
 func (c change) looks() looks {
@@ -40,8 +40,8 @@ func (c change) looks() looks {
 	return all
 }
 
-// then returns the looks followed by those of a change, whose check of all endpoints replaces the
-// looks that no step has taken.
+// then appends the LookNow calls of a later change. If that change checks all endpoints, it replaces the
+// calls that no step has applied.
 func (l looks) then(later change) looks {
 	all := later.looks()
 	for k, one := range l {
@@ -52,7 +52,7 @@ func (l looks) then(later change) looks {
 	return all
 }
 
-// lost returns the looks of a step that took them with the sequences, and whose result is lost.
+// lost marks the pending calls as applied, together with the sequences, by a step whose result is lost.
 func (l looks) lost(sequences map[string]*sequence) looks {
 	all := maps.Clone(l)
 	for k, one := range l {
@@ -67,7 +67,7 @@ func (l looks) lost(sequences map[string]*sequence) looks {
 	return all
 }
 
-// stored returns the looks as [change].Look and [change].LookStates.
+// stored returns the calls as [change].Look and [change].LookStates.
 func (l looks) stored() (ids []EndpointID, states string) {
 	var letters []byte
 	for _, k := range slices.Sorted(maps.Keys(l)) {
@@ -76,8 +76,8 @@ func (l looks) stored() (ids []EndpointID, states string) {
 	return ids, string(letters)
 }
 
-// repeatLost applies the looks that lost steps took before other calls, and reloads the fleet. Those
-// calls then find a member whose work may have run, instead of one that rests with its old error.
+// repeatLost repeats the LookNow calls that lost steps applied before other calls, and reloads the fleet. Those
+// calls then find a member whose work may have run, instead of one that is idle with its old error.
 func (l looks) repeatLost(fleet *endpoint.Fleet) {
 	var ids []EndpointID
 	for _, one := range l {

@@ -1,5 +1,5 @@
 // Package endpointenv creates an [endpoint.Client] from environment variables. It reads the same
-// variables as the tidbprivatelink CLI, so one program can run against real accounts and against
+// variables as the tidbprivatelink CLI, so an application can run against real accounts and against
 // privatelinksim without changes.
 //
 //	client, err := endpointenv.NewClient(nil)
@@ -15,6 +15,6 @@
 //     Azure Resource Manager and Microsoft Entra ID. They must use https unless the host is loopback.
 //   - SSL_CERT_FILE: additional CA certificates to trust.
 //
-// The package is separate so that programs that import only package endpoint do not depend on
+// The package is separate so that applications that import only package endpoint do not depend on
 // azidentity.
 package endpointenv

@@ -17,7 +17,7 @@ func ClusterStopped(state tidbcloud.ClusterState) (remedy string, is error) {
 	return "", nil
 }
 
-// ClusterChanging reports whether a cluster in this state becomes ACTIVE by itself.
+// ClusterChanging reports whether a cluster in this state becomes ACTIVE automatically.
 func ClusterChanging(state tidbcloud.ClusterState) bool {
 	switch state {
 	case tidbcloud.ClusterStateResuming, tidbcloud.ClusterStateModifying, tidbcloud.ClusterStateUpgrading,

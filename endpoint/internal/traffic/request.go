@@ -1,4 +1,4 @@
-// Package traffic tells apart what the clients ask of both clouds, for tests that meet single requests.
+// Package traffic classifies the requests to both clouds, for tests that inject a fault into one kind of request.
 package traffic
 
 import (
@@ -26,7 +26,7 @@ const (
 	Register       Request = "POST connection"
 	Validate       Request = "POST validate"
 	Unregister     Request = "DELETE connection"
-	// ListNodeGroups is sent after an odd reply about a cluster alone; no fault begins with it.
+	// ListNodeGroups is sent only after an unexpected response about a cluster. It triggers no fault.
 	ListNodeGroups Request = "list node groups"
 	// ListClusters lists projects or clusters, to confirm that a cluster was deleted. No fault begins with it.
 	ListClusters Request = "list clusters"

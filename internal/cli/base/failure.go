@@ -36,7 +36,7 @@ func (a *App) RepeatedFlags() (flags []string) {
 	return flags
 }
 
-// tell writes what went wrong, what to do about it, and how to go on.
+// tell prints an error, its remedy and the command that resumes the work.
 func (a *App) tell(c *cobra.Command, err error, code int) {
 	if err == nil || code == exit.Pending {
 		return // the output says it all
@@ -44,7 +44,7 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 	words := WordsOf(c)
 	maps.Copy(words, a.words) // the command may have explained a default
 	if code == exit.TimedOut || code == exit.Interrupted {
-		delete(words, endpoint.TermAgain) // how to go on is told below
+		delete(words, endpoint.TermAgain) // the command to resume is printed below
 	}
 	if a.watching && code == exit.Interrupted {
 		return // the usual end of a watch
@@ -125,8 +125,8 @@ func (a *App) howToResume(code int) (why, remedy string) {
 	return why, cmp.Or(a.ResumeAdvice, "To resume, run the same command:") + "\n  " + problem.CommandLine(a.args)
 }
 
-// WordsOf returns those of a command. There is none for a setting that it does not take, nor for
-// reading an endpoint anew, which every command does.
+// WordsOf returns the names that remedies use for a command. It omits the settings that the command
+// has no flag for, and TermRefresh, because every command reads the endpoint again.
 func WordsOf(c *cobra.Command) problem.Words {
 	w := problem.Words{
 		endpoint.TermConnect:          problem.Program + " connect",

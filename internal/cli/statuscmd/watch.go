@@ -16,13 +16,13 @@ const watchTime = 10 * time.Second
 // that a watch uses at most 30 of the API key's 100 requests per minute.
 const watchTimePerRequest = 2 * time.Second
 
-// printChanges polls with look and prints the result whenever it changes, until ctx ends. After the first
+// printChanges calls poll and prints the result whenever it changes, until ctx ends. After the first
 // successful poll, errors are reported and polling continues.
-func printChanges(ctx context.Context, a *base.App, s *session.Session, look func() (*output.Document, error)) error {
+func printChanges(ctx context.Context, a *base.App, s *session.Session, poll func() (*output.Document, error)) error {
 	last := ""
 	for {
 		before := a.TiDBRequests.Load()
-		d, err := look()
+		d, err := poll()
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}

@@ -34,7 +34,7 @@ func Invalid(op, found string, advice failure.Advice) error {
 	return &UsageError{failure.Advise(&endpoint.Error{Op: op, Found: found, Err: endpoint.CodeInvalidArgument}, advice)}
 }
 
-// Usagef returns a usage error with a text of its own.
+// Usagef returns a usage error with a formatted message.
 func Usagef(format string, args ...any) error {
 	return &UsageError{fmt.Errorf(format, args...)}
 }

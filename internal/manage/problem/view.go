@@ -9,7 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-// View is what went wrong with one of many; all fields are "" if nothing did.
+// View describes the failure of one item in a list. All fields are empty if the item has not failed.
 type View struct {
 	Error  string        `json:"error"`
 	Remedy string        `json:"remedy"`
