@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // listing is the list of endpoints that the flags of "status" select.
@@ -64,7 +65,8 @@ func warnOfOtherNodeGroups(ctx context.Context, s *session.Session, group endpoi
 	}
 }
 
-// read returns the current list. It returns the list with an error if no endpoint could be checked.
+// read returns the current list. It returns the list with an error if no endpoint could be checked, or if the
+// command was stopped before it had checked them all.
 func (l listing) read(ctx context.Context, s *session.Session) (*output.Document, error) {
 	all, err := s.Client.List(ctx, &l.options)
 	unchecked := slices.DeleteFunc(slices.Clone(all), func(e endpoint.Listed) bool { return e.Err == nil })
@@ -74,7 +76,7 @@ func (l listing) read(ctx context.Context, s *session.Session) (*output.Document
 	case err != nil:
 		return nil, err
 	case len(unchecked) == 0:
-	case len(unchecked) == len(all):
+	case len(unchecked) == len(all), pipeline.Ended(ctx) != nil:
 		err = &problem.PartialError{Err: fmt.Errorf("cannot check whether the endpoints work: %w", unchecked[0].Err)}
 	default:
 		warnings = append(warnings, fmt.Sprintf("cannot check whether %d of %d endpoints work: %s", len(unchecked), len(all), s.Words.Failure(unchecked[0].Err)))
