@@ -74,7 +74,7 @@ func (v *verification) incomplete() bool {
 	return unreadable || rejectedKey || v.outage() || errors.Join(v.idErr, v.serviceErr, v.hereErr) != nil
 }
 
-// outage reports whether a request has failed for a reason that may pass.
+// outage reports whether a request has failed with a transient error.
 func (v *verification) outage() bool {
 	err := errors.Join(v.serviceErr, v.azureErr, v.connectionsErr, v.hereErr, v.validateErr, v.clusterErr)
 	return errors.Is(err, failure.ErrTemporary)

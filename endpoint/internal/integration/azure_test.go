@@ -12,10 +12,11 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-func clientWith(t *testing.T, clouds *endpointtest.Clouds, version string, transport transportFunc) *endpoint.Client {
+func clientWith(t *testing.T, clouds *endpointtest.Clouds, version string, transport fixture.TransportFunc) *endpoint.Client {
 	t.Helper()
 	options := &endpoint.ClientOptions{ClientOptions: clouds.ClientOptions}
 	options.APIVersion, options.Transport = version, transport

@@ -1,17 +1,12 @@
 package integration
 
 import (
-	"net/http"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
-
-type transportFunc func(*http.Request) (*http.Response, error)
-
-func (f transportFunc) Do(req *http.Request) (*http.Response, error) { return f(req) }
 
 func check(t *testing.T, err error) {
 	t.Helper()

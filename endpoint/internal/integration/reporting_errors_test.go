@@ -89,7 +89,7 @@ func TestDeadlineKeepsCertificateError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		untrusted := &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}
 		clouds := fixture.New(t, fixture.Options{})
-		proxy := transportFunc(func(*http.Request) (*http.Response, error) { return nil, untrusted })
+		proxy := fixture.TransportFunc(func(*http.Request) (*http.Response, error) { return nil, untrusted })
 		clouds.UseTransport(t, proxy, clouds.Sim.Account().APIKey, policy.RetryOptions{})
 		ctx, cancel := context.WithTimeout(t.Context(), hurried)
 		defer cancel()

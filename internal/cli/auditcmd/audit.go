@@ -148,7 +148,7 @@ remains because it was skipped or because you passed --dry-run.`,
 				return d, errors.Join(err, failed)
 			}
 			endpoints := byEndpoint(audit.Findings)
-			d := auditDocument(newMender(ctx, a, s), audit, endpoints)
+			d := auditDocument(newFixCommands(ctx, a, s), audit, endpoints)
 			d.Warnings = append(warnings, pausedClusters(ctx, s, scope.ClusterIDs)...)
 			if omitted := len(endpoints) - len(d.Names); omitted > 0 && a.Output == output.FormatName {
 				d.Warnings = append(d.Warnings, fmt.Sprintf("omitted %s that may not be safe to delete; to see all findings, use another output format", problem.Counted(omitted, "endpoint")))

@@ -41,7 +41,7 @@ func (e auditedEndpoint) disposable() bool {
 
 // auditDocument returns what to print for an audit. -o name prints only the endpoints that are safe
 // to delete, because its output is often piped to a command that deletes them.
-func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint) *output.Document {
+func auditDocument(fixes fixCommands, audit *endpoint.Audit, endpoints []auditedEndpoint) *output.Document {
 	view := auditView{Endpoints: audit.Endpoints, Findings: []findingView{}}
 	d := &output.Document{Table: output.WriteText(explainedOnce(*audit))}
 	var ids, commands []string
@@ -54,7 +54,7 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 	for _, e := range endpoints {
 		fix, state := e.findings[0], string(e.findings[0].State)
 		for _, f := range e.findings {
-			command := m.command(f, e)
+			command := fixes.command(f, e)
 			rows = append(rows, []string{short[e.id], state, string(f.Kind), strings.Join(originsOf(f), ", ")})
 			view.Findings = append(view.Findings, viewFinding(f, command))
 			d.Cells = append(d.Cells, []string{f.EndpointID, state, string(f.Kind), strings.Join(originsOf(f), ","), command})
@@ -66,7 +66,7 @@ func auditDocument(m mender, audit *endpoint.Audit, endpoints []auditedEndpoint)
 			}
 		}
 		if fix.State != endpoint.StateActive { // no command can tell which working duplicate is in use
-			commands = append(commands, "  "+m.command(fix, e))
+			commands = append(commands, "  "+fixes.command(fix, e))
 		}
 		if e.disposable() && !slices.Contains(d.Names, e.id) {
 			d.Names = append(d.Names, e.id)

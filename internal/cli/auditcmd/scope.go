@@ -123,16 +123,16 @@ func whyUnreadable(ctx context.Context, s *session.Session, subscription string)
 	return fmt.Sprintf("The request to list its private endpoints failed (error code %s). To include the subscription, run the audit again", problem.Code(err))
 }
 
-// mender builds the command lines that fix audit findings.
-type mender struct {
-	defaults locate.Defaults
-	implied  endpoint.NodeGroupID // the node group that a command uses without flags, if known
-	again    []string             // global flags that select the same profile and simulator
+// fixCommands builds the command lines that fix audit findings.
+type fixCommands struct {
+	defaults    locate.Defaults
+	implied     endpoint.NodeGroupID // the node group that a command uses without flags, if known
+	globalFlags []string             // the flags that select the same profile and simulator
 }
 
 // command returns the command line for one finding. The command deletes the endpoint only if it is
 // disposable.
-func (m mender) command(f endpoint.Finding, e auditedEndpoint) string {
+func (b fixCommands) command(f endpoint.Finding, e auditedEndpoint) string {
 	disposable := e.disposable() && len(f.SafeToDelete) > 0
 	exists := !slices.Contains([]endpoint.State{endpoint.StateAbsent, endpoint.StateGone, endpoint.StateDeleting, endpoint.StateUnknown}, f.State) // otherwise connect would re-create it
 	if f.NodeGroup == (endpoint.NodeGroupID{}) && disposable {
@@ -145,33 +145,33 @@ func (m mender) command(f endpoint.Finding, e auditedEndpoint) string {
 		verb = "disconnect"
 	}
 	var w locate.Properties
-	if subnet, err := (locate.Names{}).SubnetID(m.defaults, m.defaults.Subnet); verb == "connect" && m.defaults.Subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
+	if subnet, err := (locate.Names{}).SubnetID(b.defaults, b.defaults.Subnet); verb == "connect" && b.defaults.Subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
 		w.Subnet = f.SubnetID.String()
 	}
 	if verb == "disconnect" && f.SubnetID.Name != "" { // the name may be reused before the command is run
 		w.Subnet = f.SubnetID.String()
 	}
-	line := []string{verb, locate.Names{}.Shortest(m.defaults, w, nil, f.EndpointID)}
-	if f.NodeGroup.Cluster != "" && f.NodeGroup != m.implied {
+	line := []string{verb, locate.Names{}.Shortest(b.defaults, w, nil, f.EndpointID)}
+	if f.NodeGroup.Cluster != "" && f.NodeGroup != b.implied {
 		line = append(line, "--cluster", f.NodeGroup.Cluster, "--node-group", f.NodeGroup.ID)
 	}
 	if w.Subnet != "" {
 		line = append(line, "--subnet", w.Subnet)
 	}
-	return problem.CommandLine(append(line, m.again...))
+	return problem.CommandLine(append(line, b.globalFlags...))
 }
 
-// newMender returns the builder of the commands that fix findings.
-func newMender(ctx context.Context, a *base.App, s *session.Session) mender {
-	m := mender{defaults: s.Defaults, again: a.RepeatedFlags()}
+// newFixCommands returns a builder for the defaults and global flags of this run.
+func newFixCommands(ctx context.Context, a *base.App, s *session.Session) fixCommands {
+	b := fixCommands{defaults: s.Defaults, globalFlags: a.RepeatedFlags()}
 	id, err := s.ClusterID(ctx, s.Defaults.Cluster)
 	if err != nil || id == "" {
-		return m // each command then names its cluster
+		return b // each command then names its cluster
 	}
 	for _, group := range s.Cluster(ctx, id).TidbNodeSetting.TidbNodeGroups {
 		if group.TidbNodeGroupID == s.Defaults.NodeGroup || s.Defaults.NodeGroup == "" && group.IsDefaultGroup {
-			m.implied = endpoint.NodeGroupID{Cluster: id, ID: group.TidbNodeGroupID}
+			b.implied = endpoint.NodeGroupID{Cluster: id, ID: group.TidbNodeGroupID}
 		}
 	}
-	return m
+	return b
 }
