@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,7 +108,7 @@ func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 		moved.PrivateIPAddress = "10.0.0.50" // at the old address, the old host name could still work
 		w.connect(moved)
 		findings := w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings
-		if len(findings) != 1 || !slices.Equal(findings[0].SafeToDelete, []endpoint.Origin{endpoint.OriginTiDBCloud}) {
+		if len(findings) != 1 || findings[0].Kind != endpoint.FindingKindNoPrivateEndpoint {
 			t.Fatal("the audit does not find the registration:", findings)
 		}
 		client, throttle := w.throttledClient(readsInterface)
@@ -234,7 +233,7 @@ func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 			w.deleteInAzure(w.Spec.EndpointID)
 			time.Sleep(time.Hour)
 			findings := w.audit(w.Client, w.Spec.NodeGroup.Cluster).Findings
-			if len(findings) != 1 || !slices.Equal(findings[0].SafeToDelete, []endpoint.Origin{endpoint.OriginTiDBCloud}) {
+			if len(findings) != 1 || findings[0].Kind != endpoint.FindingKindNoPrivateEndpoint {
 				t.Fatal("the audit does not find the registration:", findings)
 			}
 			replica := w.remember(func(client *endpoint.Client) { w.handle(client) })
