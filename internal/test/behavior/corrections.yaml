@@ -21,3 +21,9 @@
 - reason: An empty list of findings looked like a clean audit. As after any other timeout, audit prints no result.
   cases: ['* throttled: audit *']
   changes: ['stdout: {*} -> ""']
+
+- reason: >-
+    The suggested replacement made a dynamic IP address static. If Azure rejected that address, the
+    old endpoint would already be deleted.
+  cases: ['repair: connect *', 'repair: inspect *', 'failed acceptance: connect *']
+  changes: ['*.command: "* --ip * --max-replacements *" -> "* --max-replacements *"']
