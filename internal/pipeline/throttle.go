@@ -70,7 +70,7 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 			return resp, nil
 		}
 		if err := p.checkPause(ctx, resp); err != nil {
-			if p.allowsPause(resp) && (yields || tries < p.maxTries()) {
+			if p.allowsPause(resp) {
 				err = timeOut(ctx, err)
 			}
 			return resp, tally.Refused(p.NewError(resp), err)
