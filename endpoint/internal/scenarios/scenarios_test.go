@@ -216,8 +216,10 @@ func (w *testbed) pass(d driver, events, racing []event) {
 		moved := s.had != nil && next != nil && (next.Target != s.had.Target || next.Subnet != s.had.Subnet) && !t.fits(s.had)
 		// A process that has not seen the old endpoint cannot tell a new endpoint at the same address from a stale read.
 		unknowable := t.madeAgain() && t.listed[t.target].PrivateIPAddress == t.PrivateIPAddress && (w.blocking() || s.hadID != t.listed[t.target].ID)
+		// A creation continues if an outage has kept the API key from being checked.
+		unchecked := w.round.has("reader") && w.round.has("unavailable")
 		w.locked(func() {
-			s.loose, s.listed = s.loose || moved || unknowable, t.exists() && t.listed[t.target].State != ""
+			s.loose, s.listed = s.loose || moved || unknowable || unchecked, t.exists() && t.listed[t.target].State != ""
 		})
 	}
 	for range 4 {
