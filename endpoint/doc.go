@@ -12,10 +12,10 @@
 //  1. Pick a cluster and get its endpoint service: [Client.Service], [EndpointService.WaitUntilActive].
 //  2. Create the Azure private endpoint: [EndpointService.CreateEndpoint], or [EndpointService.Endpoint]
 //     if it already exists.
-//  3. Verify and accept the endpoint: [Endpoint.Verify], [Endpoint.Accept].
-//  4. Wait until it is Active, and then connect: [Endpoint.WaitUntilActive], [Endpoint.ConnectionString].
+//  3. Verify and Accept: [Endpoint.Verify], [Endpoint.Accept].
+//  4. Wait until Active, and then connect: [Endpoint.WaitUntilActive], [Endpoint.ConnectionString].
 //
-// [Client.Connect] does all of this until the endpoint is Active. Your application then opens the
+// [Client.Connect] does all of this up to Active. Your application then opens the
 // database connection. Connect is idempotent: it reads both clouds and skips the steps that are complete.
 //
 // # Managing endpoints
