@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
 	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
 	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
 )
@@ -47,7 +48,11 @@ func ReadDocument(file string) (*Document, error) {
 		return parseProfiles(nil)
 	}
 	var doc *Document
-	text, err := readLimited(file)
+	var text []byte
+	err := statefile.RetryBusy(func() (err error) {
+		text, err = readLimited(file)
+		return err
+	})
 	if err == nil {
 		doc, err = parseProfiles(text)
 	}

@@ -77,7 +77,7 @@ func replaceFile(file string, text []byte) error {
 		err = errors.Join(err, temporary.Chmod(info.Mode().Perm()))
 	}
 	if err = errors.Join(err, temporary.Sync(), temporary.Close()); err == nil {
-		err = os.Rename(temporary.Name(), file)
+		err = statefile.RetryBusy(func() error { return os.Rename(temporary.Name(), file) })
 	}
 	if err != nil {
 		_ = os.Remove(temporary.Name())

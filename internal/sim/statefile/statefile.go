@@ -103,7 +103,7 @@ func (f *File) Save(write func(io.Writer) error) (err error) {
 	if err := file.Close(); err != nil {
 		return err
 	}
-	if err := os.Rename(beside, f.path); err != nil {
+	if err := RetryBusy(func() error { return os.Rename(beside, f.path) }); err != nil {
 		return err
 	}
 	// The name is on the disk when the folder is. Not every system can do that.
