@@ -5,15 +5,11 @@ import (
 	"io"
 	"net/url"
 	"reflect"
-	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
@@ -92,7 +88,7 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 	}
 	renewable := &renewableCredential{inner: credential}
 	if !interactive(reflect.ValueOf(credential)) {
-		renewable.timeout = time.Duration(pipeline.NewTimeoutPolicy(options.Retry.TryTimeout))
+		renewable.timeout = pipeline.TryTimeout(options.Retry.TryTimeout)
 	}
 	clock := pipeline.ClockOf(options.ClientOptions.ClientOptions)
 	client := &Client{
@@ -101,17 +97,7 @@ func NewClient(credential azcore.TokenCredential, options *ClientOptions) (*Clie
 		subscriptions: map[string]any{},
 	}
 	guard := &endpointPolicy{}
-	client.options.PerCallPolicies = slices.Concat(
-		[]policy.Policy{unregisteredPolicy{}, guard, versionPolicy(options.APIVersion), renewPolicy{}, pipeline.CausePolicy{NewError: runtime.NewResponseError}, keepReply{}, objectPolicy{}}, options.PerCallPolicies)
-	throttle := pipeline.ThrottlePolicy{Retry: options.Retry, Clock: clock, NewError: runtime.NewResponseError}
-	// The time limit of a try must not include waiting, so it comes after the wait.
-	client.options.PerRetryPolicies = slices.Concat([]policy.Policy{
-		throttle,
-		&pacePolicy{clock: clock, paced: map[string]*pace{}},
-		&pipeline.GatePolicy{Throttle: throttle},
-		pipeline.SendByPolicy{},
-		pipeline.NewTimeoutPolicy(options.Retry.TryTimeout),
-	}, options.PerRetryPolicies)
+	client.options.PerCallPolicies, client.options.PerRetryPolicies = policies(options, guard, clock)
 	client.options.Retry.TryTimeout = 0
 	client.options.APIVersion = "" // azcore would send it to every resource provider
 	client.options.TracingProvider = pipeline.Tracing(options.TracingProvider)

@@ -73,7 +73,7 @@ func remedyForRequest(response *azcore.ResponseError) failure.Advice {
 
 // partOfChange reports whether the denied request belongs to an operation that needs more than the Reader role.
 func partOfChange(response *azcore.ResponseError) bool {
-	return response.RawResponse != nil && pipeline.PartOfChange(response.RawResponse.Request)
+	return response.RawResponse != nil && response.RawResponse.Request != nil && pipeline.CallOf(response.RawResponse.Request.Context()).WillChange
 }
 
 const (

@@ -13,21 +13,22 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-type objectKey struct{}
-
-// wantObject returns a context in which a successful reply that is not a JSON object is an
-// error. armnetwork decodes an empty body or null as a resource without members.
+// wantObject returns a context with [pipeline.Call].WantsObject.
 func wantObject(ctx context.Context) context.Context {
-	return context.WithValue(ctx, objectKey{}, true)
+	return pipeline.With(ctx, pipeline.Call{WantsObject: true})
 }
 
-// objectPolicy is the policy behind wantObject.
-type objectPolicy struct{}
+// responsePolicy implements the fields WantsObject and Response of [pipeline.Call].
+type responsePolicy struct{}
 
 // Do implements policy.Policy.
-func (objectPolicy) Do(req *policy.Request) (*http.Response, error) {
+func (responsePolicy) Do(req *policy.Request) (*http.Response, error) {
 	resp, err := req.Next()
-	if err != nil || req.Raw().Context().Value(objectKey{}) == nil || resp.StatusCode != http.StatusOK {
+	call := pipeline.CallOf(req.Raw().Context())
+	if call.Response != nil {
+		*call.Response = resp
+	}
+	if err != nil || !call.WantsObject || resp.StatusCode != http.StatusOK {
 		return resp, err
 	}
 	payload, err := runtime.Payload(resp)

@@ -44,7 +44,7 @@ func (p *pacePolicy) Do(req *policy.Request) (*http.Response, error) {
 		return req.Next()
 	}
 	queued := time.Now()
-	if !pipeline.IsOnce(raw.Context()) { // the caller of a fleet step or of Reconcile does the waiting
+	if !pipeline.CallOf(raw.Context()).Once { // the caller of a fleet step or of Reconcile does the waiting
 		if wait := p.reserve(subscription, queued); wait > 0 {
 			if err := pipeline.Sleep(raw.Context(), wait); err != nil {
 				return nil, err

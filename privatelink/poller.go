@@ -11,6 +11,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // newPoller begins an operation, or resumes it from token, and returns a poller that
@@ -39,7 +40,7 @@ func newPoller[R, T any](
 	}
 	// The poller needs the first reply for its Retry-After.
 	var reply *http.Response
-	inner, err := begin(withReply(ctx, &reply), "")
+	inner, err := begin(pipeline.With(ctx, pipeline.Call{Response: &reply}), "")
 	if err != nil {
 		return nil, newError(op, id.String(), err)
 	}

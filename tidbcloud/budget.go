@@ -50,7 +50,7 @@ type budgetKey struct{}
 
 // WithBudget returns a context whose requests use a budget.
 func WithBudget(ctx context.Context, budget *Budget) context.Context {
-	return context.WithValue(pipeline.Once(ctx), budgetKey{}, budget)
+	return context.WithValue(pipeline.With(ctx, pipeline.Call{Once: true}), budgetKey{}, budget)
 }
 
 func budgetOf(ctx context.Context) *Budget {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
@@ -97,18 +96,13 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 	core := options.ClientOptions
 	core.Transport = pipeline.NewTransport(options.Transport, maxReplySize)
 	core.TracingProvider = pipeline.Tracing(options.TracingProvider)
-	clock := pipeline.ClockOf(core)
-	throttle := pipeline.ThrottlePolicy{Retry: core.Retry, Clock: clock, NewError: responseError}
-	timeout := pipeline.NewTimeoutPolicy(core.Retry.TryTimeout)
+	perCall, perRetry := policies(core, signer)
 	core.Retry.TryTimeout = 0
 	azure, err := azcore.NewClient(moduleName, version.Module, runtime.PipelineOptions{
 		AllowedHeaders:         []string{headerTraceID, headerRateLimit, headerRateRemaining, headerRateReset},
 		AllowedQueryParameters: []string{"validateOnly", "pageSize", "cloudProvider"},
-		PerCall:                []policy.Policy{pipeline.CausePolicy{NewError: responseError}},
-		// The order matters: whether to send a request again depends on the outcome of
-		// the whole digest exchange, and the rate limit counts only requests that have
-		// passed authentication.
-		PerRetry: []policy.Policy{resendPolicy{}, throttle, newRateLimitPolicy(clock), overduePolicy{}, timeout, scrubPolicy{}, signer},
+		PerCall:                perCall,
+		PerRetry:               perRetry,
 	}, &core)
 	if err != nil {
 		return nil, &Error{Op: op, Found: err.Error(), Remedy: "check the client options", Err: err}

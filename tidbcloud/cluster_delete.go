@@ -43,7 +43,7 @@ func (c *Client) BeginDeleteCluster(ctx context.Context, clusterID string, optio
 }
 
 func (c *Client) lookForDeletedCluster(ctx context.Context, op string, t watched) (*http.Response, outcome[DeleteClusterResponse], error) {
-	cluster, resp, err := c.getCluster(pipeline.ExpectMissing(ctx), op, t.ClusterID)
+	cluster, resp, err := c.getCluster(pipeline.With(ctx, pipeline.Call{ExpectsMissing: true}), op, t.ClusterID)
 	// The key was allowed to delete the cluster, so a 403 suggests that the cluster is gone.
 	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrPermission) && c.clusterUnlisted(ctx, t.ClusterID, true) {
 		return rawResponse(err), outcome[DeleteClusterResponse]{done: true}, nil

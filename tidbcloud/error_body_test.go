@@ -47,7 +47,7 @@ func TestRealErrorBodies(t *testing.T) {
 		{409, reason("ABORTED"), "49900001", failure.CodeOperationInProgress, true, "try again"},
 	} {
 		body := fmt.Sprintf(`{"code":%d,%s}`, test.status, test.fields)
-		_, err := newClient(t, replies(refuse(test.status, body))).NewListClustersPager(nil).NextPage(pipeline.Once(t.Context()))
+		_, err := newClient(t, replies(refuse(test.status, body))).NewListClustersPager(nil).NextPage(pipeline.With(t.Context(), pipeline.Call{Once: true}))
 		var response *azcore.ResponseError
 		if !errors.As(err, &response) {
 			t.Fatalf("%s: got %v, want a response error", body, err)

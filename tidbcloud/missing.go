@@ -72,7 +72,7 @@ func (c *Client) confirmMissing(ctx context.Context, op call, resp *http.Respons
 	}
 	ctx = context.WithValue(ctx, confirmingKey{}, true)
 	if !claimsMissing(resp) {
-		ctx = pipeline.Once(ctx) // probably an outage, so do not add retries to it
+		ctx = pipeline.With(ctx, pipeline.Call{Once: true}) // probably an outage, so do not add retries to it
 	}
 	if c.unlisted(ctx, op.about, resp) {
 		failed.Err = failure.Mark(ErrNotFound, responseError(resp))

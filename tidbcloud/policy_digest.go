@@ -64,7 +64,7 @@ func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
 	session := p.session
 	p.mu.Unlock()
 
-	resp, err := p.send(req.WithContext(pipeline.Expect(req.Raw().Context(), isChallenge)), session)
+	resp, err := p.send(req.WithContext(pipeline.With(req.Raw().Context(), pipeline.Call{Expects: isChallenge})), session)
 	if err != nil || resp.StatusCode != http.StatusUnauthorized || len(resp.Header.Values("WWW-Authenticate")) == 0 {
 		return resp, err
 	}

@@ -40,17 +40,6 @@ func (resendPolicy) Do(req *policy.Request) (*http.Response, error) {
 	return resp, &finalError{err}
 }
 
-// overduePolicy enforces [pipeline.SendBy]. It must come after the policies that wait.
-type overduePolicy struct{}
-
-// Do implements policy.Policy.
-func (overduePolicy) Do(req *policy.Request) (*http.Response, error) {
-	if pipeline.Overdue(req.Raw().Context()) {
-		return nil, &finalError{fmt.Errorf("%w, because it was delayed for so long that the resource may have changed", errNotSent)}
-	}
-	return req.Next()
-}
-
 // uncertain reports whether a try may have been executed although it did not succeed. A
 // refusal, such as 429 or 401, means that it was not.
 func uncertain(resp *http.Response, err error) bool {
@@ -63,6 +52,8 @@ func uncertain(resp *http.Response, err error) bool {
 
 // errNotSent is in the error of a request that this package did not send.
 var errNotSent = errors.New("the request was not sent")
+
+var errOverdue = &finalError{fmt.Errorf("%w, because it was delayed for so long that the resource may have changed", errNotSent)}
 
 // neverSent reports whether err means that the request cannot have reached the service: it
 // was not sent, or no TCP connection was opened.

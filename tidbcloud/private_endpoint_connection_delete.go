@@ -48,7 +48,7 @@ func (c *Client) BeginDeletePrivateEndpointConnection(ctx context.Context, clust
 }
 
 func (c *Client) lookForDeletedConnection(ctx context.Context, op string, t watched) (*http.Response, outcome[DeletePrivateEndpointConnectionResponse], error) {
-	_, resp, err := c.getConnection(pipeline.ExpectMissing(ctx), op, t)
+	_, resp, err := c.getConnection(pipeline.With(ctx, pipeline.Call{ExpectsMissing: true}), op, t)
 	if errors.Is(err, ErrNotFound) {
 		return rawResponse(err), outcome[DeletePrivateEndpointConnectionResponse]{done: true}, nil
 	}

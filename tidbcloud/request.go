@@ -36,14 +36,14 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 	ctx, endSpan := runtime.StartSpan(ctx, "Client."+op.name, c.azure.Tracer(), nil)
 	defer func() {
 		err = failure.Ended(err, ctx.Err())
-		if pipeline.ExpectsMissing(ctx) && (errors.Is(err, ErrNotFound) || op.answeredBy(rawResponse(err))) {
+		if pipeline.CallOf(ctx).ExpectsMissing && (errors.Is(err, ErrNotFound) || op.answeredBy(rawResponse(err))) {
 			endSpan(nil)
 		} else {
 			endSpan(err)
 		}
 	}()
-	if pipeline.ExpectsMissing(ctx) {
-		ctx = pipeline.Expect(ctx, func(resp *http.Response) bool { return op.suggestsMissing(resp) || op.answeredBy(resp) })
+	if pipeline.CallOf(ctx).ExpectsMissing {
+		ctx = pipeline.With(ctx, pipeline.Call{Expects: func(resp *http.Response) bool { return op.suggestsMissing(resp) || op.answeredBy(resp) }})
 	}
 
 	base := c.base
@@ -73,8 +73,8 @@ func (c *Client) do(ctx context.Context, op call) (_ *http.Response, err error) 
 	if op.unsure != nil {
 		*op.unsure = req.OperationValue(&mayHaveRun{})
 	}
-	if op.method == http.MethodDelete && req.OperationValue(&mayHaveRun{}) {
-		pipeline.SetUnsure(ctx)
+	if unsure := pipeline.CallOf(ctx).Unsure; unsure != nil && op.method == http.MethodDelete && req.OperationValue(&mayHaveRun{}) {
+		*unsure = true
 	}
 	var final *missingError
 	if errors.As(err, &final) {

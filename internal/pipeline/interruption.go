@@ -24,7 +24,7 @@ func Interrupted(ctx context.Context, err error) error {
 	err = failure.Ended(err, ended)
 	code := failure.CodeOf(err)
 	showsCause := code != failure.CodeTimeout && code != failure.CodeCanceled || errors.Is(err, failure.ErrTemporary)
-	last := callOf(ctx).delays.lastFailure()
+	last := CallOf(ctx).history.delays.lastFailure()
 	if showsCause || last.err == nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func Interrupted(ctx context.Context, err error) error {
 // given up on a pause that ends after the deadline. Such a call has timed out, although it did not wait for the
 // deadline. Use Ended to report how a call has ended, and ctx.Err to decide whether requests can still be sent.
 func Ended(ctx context.Context) error {
-	if deadline, ok := ctx.Deadline(); ok && ctx.Err() == nil && callOf(ctx).delays.hasMissed(deadline) {
+	if deadline, ok := ctx.Deadline(); ok && ctx.Err() == nil && CallOf(ctx).history.delays.hasMissed(deadline) {
 		return context.DeadlineExceeded
 	}
 	return ctx.Err()
@@ -48,7 +48,7 @@ func Ended(ctx context.Context) error {
 // timeOut records that the deadline of ctx has ended a request, and returns err as a timeout.
 func timeOut(ctx context.Context, err error) error {
 	deadline, _ := ctx.Deadline()
-	callOf(ctx).delays.miss(deadline)
+	CallOf(ctx).history.delays.miss(deadline)
 	return failure.Ended(err, context.DeadlineExceeded)
 }
 
@@ -79,7 +79,7 @@ func (d *delays) recordTry(req *http.Request, resp *http.Response, err error, ne
 		failed = transientFailure{host, "the last request to " + host + " got no response", err}
 	case err != nil:
 		return
-	case failure.TemporaryStatus(resp.StatusCode) && !isExpected(req.Context(), resp):
+	case failure.TemporaryStatus(resp.StatusCode) && !CallOf(req.Context()).expected(resp):
 		sentinel := failure.ErrTemporary
 		if resp.StatusCode == http.StatusTooManyRequests {
 			sentinel = failure.CodeRateLimited

@@ -27,12 +27,24 @@ const routinePause = time.Second
 // If a later deadline would have covered the pause, the error is also a timeout. See [Ended].
 var ErrCannotWait = errors.New("cannot wait")
 
-// ThrottlePolicy sends a request again after 429, which means that it was not executed. It belongs after
-// azcore's retry policy, which gives up if a pause exceeds a minute, and before a policy that limits one try.
+// ThrottlePolicy handles a 429 response, which means that the request was not executed. It is the only
+// policy that waits for a Retry-After, because azcore's retry policy gives up if a pause exceeds a minute.
 //
-// It waits as long as the response asks, or fails at once with [ErrCannotWait]. Without a Retry-After, its
-// pauses grow to a minute, and its ten tries take four and a half minutes. The caller's MaxRetries and
-// MaxRetryDelay apply. It never waits in a context from [Once].
+// The [Call] decides who waits:
+//
+//   - An ordinary request waits here and is sent again, up to ten times. Without a Retry-After, its pauses grow
+//     to a minute. The caller's MaxRetries and MaxRetryDelay apply.
+//   - With YieldPauses, the 429 is returned at once, and the blocking call waits. Connect and Disconnect send each
+//     PUT and DELETE to Azure this way, because the decision to send it may be out of date after a pause. The
+//     run sleeps for the pause, at most [MaxWait], then reads both clouds and decides again. ConnectAll yields
+//     every request, so that a throttled subscription does not occupy its workers.
+//   - With Once alone, the 429 is returned at once. Reconcile and StepFleet pass the pause on to their caller.
+//
+// A blocking call fails at once with [ErrCannotWait] if the pause ends after its deadline, or if an ordinary
+// request would have to wait longer than MaxWait.
+//
+// During a pause, [GatePolicy] responds to the other requests for that subscription with a copy of the 429 and
+// the remaining time, so they come here too.
 type ThrottlePolicy struct {
 	// Retry holds the options of azcore's retry policy.
 	Retry policy.RetryOptions
@@ -45,11 +57,11 @@ type ThrottlePolicy struct {
 // Do implements policy.Policy.
 func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 	ctx := req.Raw().Context()
-	tally := TallyOf(req)
+	call, tally := CallOf(ctx), TallyOf(req)
 	for tries := 0; ; {
 		tally.Sending()
 		resp, err := req.Next()
-		callOf(ctx).delays.recordTry(req.Raw(), resp, err, p.NewError)
+		call.history.delays.recordTry(req.Raw(), resp, err, p.NewError)
 		if IsCertificateError(err) {
 			tally.Held = err // the cause to report if the context ends before the next try
 		}
@@ -64,8 +76,8 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 		if resp.StatusCode != http.StatusTooManyRequests || p.leavesToAzcore(resp) {
 			return resp, nil
 		}
-		yields := tally.throttled != "" && yieldsPauses(ctx)
-		if IsOnce(ctx) && !yields {
+		yields := tally.throttled != "" && call.YieldPauses
+		if call.Once && !yields {
 			report(req, resp)
 			return resp, nil
 		}
@@ -120,7 +132,7 @@ func (p ThrottlePolicy) leavesToAzcore(resp *http.Response) bool {
 // Only the deadline limits a call that does its own waiting.
 func (p ThrottlePolicy) checkPause(ctx context.Context, resp *http.Response) error {
 	requested := RequestedPause(resp)
-	if limit := p.maxWait(); requested > limit && !yieldsPauses(ctx) {
+	if limit := p.maxWait(); requested > limit && !CallOf(ctx).YieldPauses {
 		return fmt.Errorf("%w %v as Retry-After asks, because the limit is %v", ErrCannotWait, requested, limit)
 	}
 	return checkDeadline(ctx, requested, RetryAfter(resp))

@@ -17,7 +17,7 @@ import (
 // repeats Azure's 429 with the remaining time, so that callers treat both responses alike. It belongs after
 // [ThrottlePolicy] and every other policy that waits.
 //
-// A pause applies to the rest of a blocking call (see [WatchPauses]). It also applies to the client's other
+// A pause applies to the rest of a blocking call. It also applies to the client's other
 // blocking calls, unless it is too long to wait for, because one wrong response must not disable a client.
 // Calls that do not block save their pauses themselves, so that they behave the same in a new process.
 type GatePolicy struct {
@@ -35,8 +35,9 @@ func (g *GatePolicy) Do(req *policy.Request) (*http.Response, error) {
 	}
 	ctx := req.Raw().Context()
 	tally := TallyOf(req)
-	own := callOf(ctx).requested
-	blocks := !IsOnce(ctx) || yieldsPauses(ctx)
+	call := CallOf(ctx)
+	own := call.history.requested
+	blocks := !call.Once || call.YieldPauses
 	for _, known := range []*pauses{own, &g.shared} {
 		pause := known.get(subscription)
 		if left := time.Until(pause.until); blocks && left > 0 {
@@ -52,7 +53,7 @@ func (g *GatePolicy) Do(req *policy.Request) (*http.Response, error) {
 	}
 	tally.throttled = subscription
 	pause := newActivePause(resp)
-	if yieldsPauses(ctx) && g.Throttle.checkPause(ctx, resp) == nil {
+	if call.YieldPauses && g.Throttle.checkPause(ctx, resp) == nil {
 		// A run continues after the longest wait, even if Azure has asked for more.
 		pause.until = time.Now().Add(min(RetryAfter(resp), g.Throttle.maxWait()))
 	}

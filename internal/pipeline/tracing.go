@@ -15,11 +15,7 @@ type spanState struct {
 	expected atomic.Bool
 }
 
-type (
-	spanKey          struct{}
-	expectKey        struct{}
-	expectMissingKey struct{}
-)
+type spanKey struct{}
 
 // Tracing wraps a provider so that an expected response does not set an error status. azcore marks
 // every 4xx response as an error, including a Digest challenge and the 404 that precedes a creation.
@@ -45,27 +41,6 @@ func Tracing(provider tracing.Provider) tracing.Provider {
 	}, nil)
 }
 
-// Expect returns a context in which the responses that match are not errors in a trace.
-func Expect(ctx context.Context, match func(*http.Response) bool) context.Context {
-	outer := ctx
-	return context.WithValue(ctx, expectKey{}, func(resp *http.Response) bool { return match(resp) || isExpected(outer, resp) })
-}
-
-// ExpectMissing returns a context for a caller that handles missing resources, so that a 404 response
-// is not an error in a trace.
-func ExpectMissing(ctx context.Context) context.Context {
-	ctx = Expect(ctx, func(resp *http.Response) bool { return resp.StatusCode == http.StatusNotFound })
-	return context.WithValue(ctx, expectMissingKey{}, true)
-}
-
-// ExpectsMissing reports whether ctx comes from [ExpectMissing].
-func ExpectsMissing(ctx context.Context) bool { return ctx.Value(expectMissingKey{}) != nil }
-
-func isExpected(ctx context.Context, resp *http.Response) bool {
-	match, ok := ctx.Value(expectKey{}).(func(*http.Response) bool)
-	return ok && match(resp)
-}
-
 // traceResponse records the outcome of a request for its span and for the span of the API call that
 // sent it. resp is nil if there was no response.
 func traceResponse(ctx context.Context, resp *http.Response) {
@@ -73,7 +48,7 @@ func traceResponse(ctx context.Context, resp *http.Response) {
 	if !ok || !state.isHTTP {
 		return
 	}
-	expected := resp != nil && resp.StatusCode >= http.StatusBadRequest && isExpected(ctx, resp)
+	expected := resp != nil && resp.StatusCode >= http.StatusBadRequest && CallOf(ctx).expected(resp)
 	state.expected.Store(expected)
 	if state.parent != nil {
 		state.parent.expected.Store(expected)

@@ -12,6 +12,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
+// headerSimulated is set on every simulator response, including errors. The real clouds never set it.
+const headerSimulated = "Simulated-By"
+
 // NewTransport returns a transport that wraps inner, or the shared transport if inner is nil.
 // It
 //   - follows no redirect if inner is an *http.Client, because the Authorization header would
@@ -22,7 +25,7 @@ import (
 //     programs print;
 //   - bounds the wait that a reply asks for;
 //   - makes the errors of a request that gets no whole reply match [failure.ErrTemporary];
-//   - reports responses to [WatchSimulated].
+//   - reports responses to [Call].Simulated.
 func NewTransport(inner policy.Transporter, maxReply int64) policy.Transporter {
 	if inner == nil {
 		inner = &http.Client{Transport: SharedRoundTripper()}
@@ -55,7 +58,9 @@ func (t transport) send(req *http.Request) (*http.Response, error) {
 	if resp == nil {
 		return nil, nil // azcore reports it
 	}
-	noteSimulated(req.Context(), resp)
+	if simulated := CallOf(req.Context()).Simulated; simulated != nil && resp.Header.Get(headerSimulated) != "" {
+		simulated.Store(true)
+	}
 	if resp.Request == nil {
 		resp.Request = req
 	}

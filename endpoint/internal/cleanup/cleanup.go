@@ -27,7 +27,7 @@ type Result struct {
 func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dryRun bool) iter.Seq2[int, Result] {
 	return func(yield func(int, Result) bool) {
 		var failed error // the first one, for the span
-		ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.DeleteFindings")
+		ctx, end := c.StartSpan(pipeline.With(ctx, pipeline.Call{WillChange: true}), "Client.DeleteFindings")
 		defer end(&failed)
 		report := func(t *target, result Result) bool {
 			failed = cmp.Or(failed, result.Err)

@@ -50,8 +50,11 @@ func (d Doubt) RetryPause(t Timing, now time.Time) time.Duration {
 	if errs.NameTaken(d.Err) {
 		pause = t.Clock.Real(nameAgain)
 	}
-	return max(pause, min(errs.RetryAfter(d.Err), MaxRetryAfter))
+	return max(pause, RequestedPause(d.Err))
 }
+
+// RequestedPause returns how long a run waits because of the Retry-After of a failed request, or 0.
+func RequestedPause(err error) time.Duration { return min(errs.RetryAfter(err), MaxRetryAfter) }
 
 // MaxRetryAfter bounds the Retry-After that a run observes.
 const MaxRetryAfter = pipeline.MaxWait

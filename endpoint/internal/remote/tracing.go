@@ -35,7 +35,7 @@ func (c *Client) tracer() tracing.Tracer {
 func (c *Client) StartSpan(ctx context.Context, name string) (context.Context, func(*error)) {
 	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
 	ctx = c.WatchPauses(ctx)
-	return pipeline.ExpectMissing(ctx), func(err *error) {
+	return pipeline.With(ctx, pipeline.Call{ExpectsMissing: true}), func(err *error) {
 		if !errs.Malformed(*err) {
 			*err = pipeline.Interrupted(ctx, *err)
 		}

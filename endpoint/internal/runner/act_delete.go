@@ -27,7 +27,7 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 	defer r.client.Seen.MarkDeleting(connection.ID)()
 	send := ctx
 	if r.precondition != nil {
-		send = pipeline.SendBy(ctx, time.Now().Add(preconditionLifetime))
+		send = pipeline.With(ctx, pipeline.Call{SendBy: time.Now().Add(preconditionLifetime)})
 	}
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(send, group.Cluster, group.ID, connection.ID, nil)
 	if acceptsDeletion(r.response) {

@@ -11,7 +11,7 @@ import (
 
 // Connect implements endpoint.Client.Connect.
 func (c *Client) Connect(ctx context.Context, spec model.Spec) (_ *remote.Endpoint, err error) {
-	ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.Connect")
+	ctx, end := c.StartSpan(pipeline.With(ctx, pipeline.Call{WillChange: true}), "Client.Connect")
 	defer end(&err)
 	spec = model.CompleteSpecs(spec)[0]
 	if err := spec.ValidateConnect(); err != nil {

@@ -12,7 +12,7 @@ import (
 
 // Disconnect implements endpoint.Client.Disconnect.
 func (c *Client) Disconnect(ctx context.Context, spec model.Spec) (err error) {
-	ctx, end := c.StartSpan(pipeline.WillChange(ctx), "Client.Disconnect")
+	ctx, end := c.StartSpan(pipeline.With(ctx, pipeline.Call{WillChange: true}), "Client.Disconnect")
 	defer end(&err)
 	spec = model.CompleteSpecs(spec)[0]
 	if err := spec.ValidateNames(); err != nil {

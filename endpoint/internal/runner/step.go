@@ -27,7 +27,7 @@ func (r *Run) finish(ctx context.Context) error {
 	for r.state.Action != model.ActionNone {
 		var err error
 		if r.state.ReadFailed() || r.state.Action == model.ActionConfirm || r.state.Action == r.state.Awaited {
-			err = pipeline.Sleep(ctx, max(r.pause, r.pauseAfterRead()))
+			err = pipeline.Sleep(ctx, r.pause)
 		}
 		if err == nil {
 			err = r.Step(ctx)
@@ -40,14 +40,6 @@ func (r *Run) finish(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// pauseAfterRead returns the pause that Azure asked for if it throttled the last read, or 0.
-func (r *Run) pauseAfterRead() time.Duration {
-	if err := r.state.Trouble.Err; errs.Throttled(err) {
-		return min(errs.RetryAfter(err), pipeline.MaxWait)
-	}
-	return 0
 }
 
 // Step reads or makes one change, and decides what comes next.

@@ -108,7 +108,7 @@ remains because it was skipped or because you passed --dry-run.`,
 		},
 		Run: func(ctx context.Context, s *session.Session, _ []string) (*output.Document, error) {
 			if deletion.on && !deletion.dryRun {
-				ctx = pipeline.WillChange(ctx)
+				ctx = pipeline.With(ctx, pipeline.Call{WillChange: true})
 			}
 			if !all {
 				clusters = orDefault(clusters, s.Defaults.Cluster)

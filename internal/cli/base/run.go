@@ -175,7 +175,7 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 		defer func() { a.timeLeft = limited.Err() == nil }()
 		ctx = limited
 	}
-	ctx = pipeline.WatchPauses(ctx, s.Progress.Paused)
+	ctx = pipeline.With(ctx, pipeline.Call{OnPause: s.Progress.Paused})
 	if v.Cluster != nil {
 		if err := s.Identify(ctx, v.Cluster); err != nil {
 			return stopped(ctx, err)

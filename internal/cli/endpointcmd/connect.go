@@ -55,7 +55,7 @@ apply your tags instead, pass --update-tags.`,
 		CheckArgs:   n.CheckNew(&w),
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
 			if !dryRun {
-				ctx = pipeline.WillChange(ctx)
+				ctx = pipeline.With(ctx, pipeline.Call{WillChange: true})
 			}
 			spec, err := selection.FindOrNew(ctx, s, n, w, args[0])
 			if err != nil {

@@ -84,7 +84,7 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
 			o.endpoint = args[0]
 			if !o.dryRun {
-				ctx = pipeline.WillChange(ctx)
+				ctx = pipeline.With(ctx, pipeline.Call{WillChange: true})
 			}
 			return o.run(ctx, a, s)
 		},

@@ -26,7 +26,7 @@ type command struct {
 
 func runFleet(ctx context.Context, a *base.App, s *session.Session, file *fleetdoc.File, o options) (_ *output.Document, err error) {
 	if !o.dryRun {
-		ctx = pipeline.WillChange(ctx)
+		ctx = pipeline.With(ctx, pipeline.Call{WillChange: true})
 	}
 	c := &command{options: o, app: a, session: s, name: file.Name, shown: map[string]bool{}}
 	c.Defaults = s.Defaults

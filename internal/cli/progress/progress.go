@@ -74,7 +74,7 @@ func (p *Display) Event(e endpoint.Event) {
 	p.Print(string(e.Step), state)
 }
 
-// Paused is for [pipeline.WatchPauses].
+// Paused is for [pipeline.Call].OnPause.
 func (p *Display) Paused(pause pipeline.Pause) { p.Print("retry", pause.String()) }
 
 // expectedWait says how long the wait that begins with an event usually takes, or returns "". The

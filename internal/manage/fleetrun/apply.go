@@ -58,7 +58,7 @@ func (p Progress) done(ctx context.Context, item Item) {
 // Apply connects the entries, and then deletes the planned endpoints. It returns the result of each. An error
 // means that nothing was changed. Call it only once.
 func (r *Run) Apply(ctx context.Context, progress Progress) (entries, deletions []Item, err error) {
-	ctx = clientext.WatchPauses(pipeline.WillChange(ctx), r.client)
+	ctx = clientext.WatchPauses(pipeline.With(ctx, pipeline.Call{WillChange: true}), r.client)
 	if err := r.CheckLimit(); err != nil {
 		return nil, nil, err
 	}

@@ -105,7 +105,7 @@ func (r *rejection) requireNotAccepted(ctx context.Context) error {
 // delete sends the deletion once. A retry without another read could delete an accepted registration.
 func (r *rejection) delete(ctx context.Context) error {
 	r.report(endpoint.StepDelete, "unregistering")
-	_, err := r.TiDB.BeginDeletePrivateEndpointConnection(pipeline.Once(ctx), r.NodeGroup.Cluster, r.NodeGroup.ID, r.seen.ID, nil)
+	_, err := r.TiDB.BeginDeletePrivateEndpointConnection(pipeline.With(ctx, pipeline.Call{Once: true}), r.NodeGroup.Cluster, r.NodeGroup.ID, r.seen.ID, nil)
 	r.sent = r.sent || err == nil || errors.Is(err, endpoint.ErrTemporary)
 	if err != nil {
 		return retried(err)
