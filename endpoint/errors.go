@@ -78,7 +78,7 @@ func PossibleOriginValues() []Origin { return []Origin{OriginAzure, OriginTiDBCl
 //   - Found string: what was wrong.
 //   - Remedy string: what to do about it, with names in Go; "" if nothing general can be said.
 //   - Err error: the cause.
-//   - Advice [Advice]: what Remedy says, for RemedyIn; "" if Remedy has no names.
+//   - Advice [Advice]: the template of Remedy, for RemedyIn; "" if Remedy has no names.
 //
 // Error returns one line with the first five, Problem the same without the remedy,
 // and Unwrap returns Err. RemedyIn(names map[[Term]]string) string returns Remedy with other

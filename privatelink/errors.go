@@ -65,7 +65,7 @@ var (
 //   - Found string: what was wrong, for a reply its status, code and message.
 //   - Remedy string: what to do about it, with names in Go; "" if nothing general can be said.
 //   - Err error: the cause.
-//   - Advice, a string: what Remedy says, for RemedyIn; "" if Remedy has no names.
+//   - Advice, a string: the template of Remedy, for RemedyIn; "" if Remedy has no names.
 //
 // Error returns one line with the first five, Problem the same without the remedy,
 // and Unwrap returns Err. RemedyIn returns Remedy with other names than those in Go, which

@@ -62,7 +62,7 @@ func (c *Client) GetPrivateIPAddresses(ctx context.Context, endpoints []PrivateE
 // readAddresses fills in the empty addresses by reading each network interface by ID, until a read fails.
 func (c *Client) readAddresses(ctx context.Context, endpoints []PrivateEndpoint, addresses []string) error {
 	var failed atomic.Pointer[error]
-	bulk.Each(len(endpoints), func(i int) {
+	bulk.Each(len(endpoints), 0, func(i int) {
 		id := endpoints[i].NetworkInterfaceID
 		if addresses[i] != "" || id == "" || failed.Load() != nil {
 			return

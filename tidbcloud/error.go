@@ -60,7 +60,7 @@ var (
 //     and trace ID.
 //   - Remedy string: what to do next, with names in Go.
 //   - Err error: the cause.
-//   - Advice, a string: what Remedy says, for RemedyIn; "" if Remedy has no names.
+//   - Advice, a string: the template of Remedy, for RemedyIn; "" if Remedy has no names.
 //
 // Error returns one line with the first five, Problem the same without the remedy,
 // and Unwrap returns Err. RemedyIn returns Remedy with other names than those in Go, which

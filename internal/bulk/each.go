@@ -1,19 +1,22 @@
 package bulk
 
-import "sync"
+import (
+	"cmp"
+	"sync"
+)
 
-// concurrency limits the goroutines of one call of Each.
+// concurrency is the default limit of Each.
 const concurrency = 16
 
-// Each calls f concurrently for 0 to n-1, and waits for all calls. If a call panics, Each panics in the
-// caller's goroutine, where the caller can recover.
-func Each(n int, f func(i int)) {
+// Each calls f for 0 to n-1, with at most limit calls at a time, and waits for all calls. A limit of 0 means
+// the default. Unlike errgroup, it forwards a panic to the caller's goroutine, where the caller can recover.
+func Each(n, limit int, f func(i int)) {
 	var (
 		running  sync.WaitGroup
 		once     sync.Once
 		panicked any
 	)
-	slots := make(chan struct{}, concurrency)
+	slots := make(chan struct{}, cmp.Or(limit, concurrency))
 	for i := range n {
 		slots <- struct{}{}
 		running.Go(func() {

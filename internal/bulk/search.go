@@ -51,7 +51,7 @@ func (s Search[T]) Run(ctx context.Context) (map[string]T, error) {
 	// The first batches are small, so that few lists are in progress when the groups turn out to be crowded.
 	for size := 1; len(groups) > 0 && total.err == nil && total.wasted < budget; size *= 2 {
 		batch := make([]result[T], min(size, len(groups)))
-		Each(len(batch), func(i int) { batch[i] = s.read(ctx, groups[i], counts[groups[i]], missing[groups[i]]) })
+		Each(len(batch), 0, func(i int) { batch[i] = s.read(ctx, groups[i], counts[groups[i]], missing[groups[i]]) })
 		for _, r := range batch {
 			maps.Copy(total.found, r.found)
 			total.wasted += r.wasted

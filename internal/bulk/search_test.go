@@ -91,5 +91,5 @@ func TestEachPanicsInTheCaller(t *testing.T) {
 			t.Errorf("recovered %v, want the value of the panic", got)
 		}
 	}()
-	bulk.Each(40, func(int) { panic("broken") })
+	bulk.Each(40, 0, func(int) { panic("broken") })
 }

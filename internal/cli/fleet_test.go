@@ -18,8 +18,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/fleetcmd"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -81,10 +81,10 @@ func (f fleetTest) wantEndpoints(want ...string) {
 	var got []string
 	f.simulator(func(sim *simulator.Simulator) {
 		for _, e := range sim.Snapshot().PrivateEndpoints {
-			got = append(got, locate.LastSegment(e.ID))
+			got = append(got, failure.LastSegment(e.ID))
 		}
 		for _, c := range sim.Snapshot().Connections {
-			got = append(got, locate.LastSegment(c.EndpointID))
+			got = append(got, failure.LastSegment(c.EndpointID))
 		}
 	})
 	want = append(want, "connected", "forgotten")
@@ -183,7 +183,7 @@ func TestResumeCommandOfAReplacementKeepsTheEndpointInItsFleet(t *testing.T) {
 		f.fleet(exit.Done, shop("a", "b"), "")
 		f.simulator(func(sim *simulator.Simulator) {
 			for _, e := range sim.Snapshot().PrivateEndpoints {
-				if locate.LastSegment(e.ID) != "b" {
+				if failure.LastSegment(e.ID) != "b" {
 					continue
 				}
 				if err := sim.RejectConnection(e.ID, "by mistake"); err != nil {
@@ -222,7 +222,7 @@ func TestFleetPrunesOnlyWhatItCreated(t *testing.T) {
 		if err := json.Unmarshal([]byte(f.fleet(exit.Done, shop("a"), "--prune --yes -o json").out), &view); err != nil {
 			f.Fatal(err)
 		}
-		if d := view.Deletions; len(d) != 1 || locate.LastSegment(d[0].ID) != "b" || !d[0].Deleted {
+		if d := view.Deletions; len(d) != 1 || failure.LastSegment(d[0].ID) != "b" || !d[0].Deleted {
 			f.Errorf("got deletions %+v, want only b", d)
 		}
 		f.wantEndpoints("a", "theirs")
@@ -285,7 +285,7 @@ func TestFleetDeletionPlanWarnsOfLocks(t *testing.T) {
 		f.fleet(exit.Done, shop("a", "locked"), "")
 		f.simulator(func(sim *simulator.Simulator) {
 			for _, e := range sim.Snapshot().PrivateEndpoints {
-				if locate.LastSegment(e.ID) != "locked" {
+				if failure.LastSegment(e.ID) != "locked" {
 					continue
 				}
 				if _, err := sim.AddLock(e.ID, simulator.LockLevelCanNotDelete); err != nil {

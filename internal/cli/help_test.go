@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -56,7 +56,7 @@ func TestFleetExampleCreatesNoDuplicates(t *testing.T) {
 		if r := call(t.Context(), nil, fleetdoc.Example, "fleet", "-f", "-", state); r.code != exit.Done {
 			t.Fatalf("%+v", r)
 		}
-		if r := call(t.Context(), nil, "", "audit", "-o", "name", state); len(strings.Fields(r.out)) != 1 || locate.LastSegment(r.out) != "forgotten"+"\n" {
+		if r := call(t.Context(), nil, "", "audit", "-o", "name", state); len(strings.Fields(r.out)) != 1 || failure.LastSegment(r.out) != "forgotten"+"\n" {
 			t.Errorf("got %+v, want findings for %q only", r, "forgotten")
 		}
 	})

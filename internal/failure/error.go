@@ -39,7 +39,7 @@ type Error struct {
 	Remedy string
 	// Err is the cause; nil if there is none.
 	Err error
-	// Advice is what Remedy says, for [Error.RemedyIn]; "" if Remedy has no names.
+	// Advice is the template of Remedy, for [Error.RemedyIn]; "" if Remedy has no names.
 	Advice Advice
 }
 

@@ -28,3 +28,6 @@ func Pasted(text string) string {
 // PastedAddress is [Pasted] for an optional IP address. It leaves a blank value unchanged, so that
 // validation rejects the value instead of treating the address as omitted.
 func PastedAddress(text string) string { return cmp.Or(Pasted(text), text) }
+
+// LastSegment returns the name in a resource ID.
+func LastSegment(id string) string { return id[strings.LastIndexByte(id, '/')+1:] }

@@ -187,8 +187,8 @@ func Each(ids []privatelink.PrivateEndpointID, read func(i int)) {
 		bySubscription[subscription] = append(bySubscription[subscription], i)
 	}
 	indexes := slices.Collect(maps.Values(bySubscription))
-	bulk.Each(len(indexes), func(s int) {
-		bulk.Each(len(indexes[s]), func(k int) { read(indexes[s][k]) })
+	bulk.Each(len(indexes), 0, func(s int) {
+		bulk.Each(len(indexes[s]), 0, func(k int) { read(indexes[s][k]) })
 	})
 }
 

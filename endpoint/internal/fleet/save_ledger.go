@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/owner"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // savedClaim is the encoding of a member's ledger: its first record, and the others in Former. It omits
@@ -42,7 +43,7 @@ func saveLedger(l owner.Ledger, spec model.Spec, last model.EndpointSnapshot) (f
 		if o.Registration != "" && o.Registration == last.Connection.ID {
 			first.Registration = sameRegistration
 		}
-		if last.MayBe(o.Spec, o.Target) && o.Interface == model.LastSegment(last.NetworkInterfaceID) {
+		if last.MayBe(o.Spec, o.Target) && o.Interface == failure.LastSegment(last.NetworkInterfaceID) {
 			first.Interface = nil
 		}
 	}
@@ -65,7 +66,7 @@ func (c savedClaim) load(spec model.Spec, last model.EndpointSnapshot) (l owner.
 		if c.Interface != nil {
 			o.Interface = *c.Interface
 		} else if last.MayBe(*s, c.Target) {
-			o.Interface = cmp.Or(model.LastSegment(last.NetworkInterfaceID), s.CustomNetworkInterfaceName)
+			o.Interface = cmp.Or(failure.LastSegment(last.NetworkInterfaceID), s.CustomNetworkInterfaceName)
 		}
 		l = append(l, o)
 	}

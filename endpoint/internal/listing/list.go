@@ -199,7 +199,7 @@ func sortEntries(entries []Entry) {
 	keys := make(map[*remote.Endpoint][]string, len(entries))
 	for _, e := range entries {
 		service, id := e.Endpoint.Service, strings.ToLower(e.Endpoint.Snapshot().Connection.EndpointID)
-		keys[e.Endpoint] = []string{strings.ToLower(service.ClusterName), service.Group.Cluster, model.LastSegment(id), id}
+		keys[e.Endpoint] = []string{strings.ToLower(service.ClusterName), service.Group.Cluster, failure.LastSegment(id), id}
 	}
 	slices.SortStableFunc(entries, func(a, b Entry) int { return slices.Compare(keys[a.Endpoint], keys[b.Endpoint]) })
 }

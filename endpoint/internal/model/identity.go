@@ -40,7 +40,7 @@ var identifyingFields = []identifyingField{
 		remedy:   "use another endpoint name, or specify this endpoint's network interface name",
 		optional: true,
 		inSpec:   func(s Spec) string { return s.CustomNetworkInterfaceName },
-		inAzure:  func(e EndpointSnapshot) string { return LastSegment(e.NetworkInterfaceID) },
+		inAzure:  func(e EndpointSnapshot) string { return failure.LastSegment(e.NetworkInterfaceID) },
 		copy:     func(to *Spec, from Spec) { to.CustomNetworkInterfaceName = from.CustomNetworkInterfaceName },
 	},
 }

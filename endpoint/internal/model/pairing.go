@@ -3,6 +3,7 @@ package model
 import (
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -26,7 +27,7 @@ func Pair(e EndpointSnapshot) Pairing {
 // UniqueInterface reports whether a network interface has a name that Azure generated, which contains
 // a GUID (recorded). A re-created endpoint can have the same custom name as its predecessor.
 func UniqueInterface(id string) bool {
-	_, guid, _ := strings.Cut(LastSegment(id), ".nic.")
+	_, guid, _ := strings.Cut(failure.LastSegment(id), ".nic.")
 	return len(guid) >= len("00000000-0000-0000-0000-000000000000")
 }
 

@@ -28,7 +28,7 @@ func SettingsOf(azure privatelink.PrivateEndpoint) Spec {
 		spec.PrivateIPAddress = azure.PrivateIPAddress
 	}
 	if !UniqueInterface(azure.NetworkInterfaceID) {
-		spec.CustomNetworkInterfaceName = LastSegment(azure.NetworkInterfaceID)
+		spec.CustomNetworkInterfaceName = failure.LastSegment(azure.NetworkInterfaceID)
 	}
 	if len(azure.Connections) > 0 {
 		spec.RequestMessage = azure.Connections[0].RequestMessage

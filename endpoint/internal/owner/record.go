@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // Record is the record of an endpoint that a spec has described.
@@ -44,7 +45,7 @@ func (ev Evidence) Record(spec model.Spec) Record {
 	record := NewRecord(spec, now.Service.NodeGroup)
 	record.Default = record.Default || ev.IsDefault
 	if len(now.Verdict(spec).Differences()) == 0 {
-		record.Interface = model.LastSegment(now.Endpoint.NetworkInterfaceID)
+		record.Interface = failure.LastSegment(now.Endpoint.NetworkInterfaceID)
 		if now.Endpoint.Connection.Status.Registered() {
 			record.Registration = now.Endpoint.Connection.ID
 			record.HadMessage = now.Verdict(spec).Ready && now.Endpoint.Connection.Message != ""

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
@@ -139,9 +137,8 @@ func (r dryRun) checkResourceGroup(ctx context.Context) error {
 	// of the two is missing. Any other failure proves nothing.
 	missing, err := remote.Cached(r.reads, resourceGroupKey(group), func() (*privatelink.Error, error) {
 		_, err := r.client.Azure.GetPrivateEndpoint(ctx, id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-		var response *azcore.ResponseError
 		var failed *privatelink.Error
-		if !errors.As(err, &response) || response.ErrorCode != "ResourceGroupNotFound" || !errors.As(err, &failed) {
+		if failure.CloudCode(err) != "ResourceGroupNotFound" || !errors.As(err, &failed) {
 			return nil, ctx.Err()
 		}
 		missing := *failed

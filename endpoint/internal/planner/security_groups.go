@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -89,7 +90,7 @@ func groupUses(members map[string]member) map[string]groupUse {
 }
 
 func (u groupUse) warnings(id string) (warnings []string) {
-	subject := "application security group " + model.LastSegment(id)
+	subject := "application security group " + failure.LastSegment(id)
 	if u.members > maxGroupMembers {
 		warnings = append(warnings, fmt.Sprintf("%s would have at least %d members, and connections can fail if a security rule uses a group with more than %d; "+
 			"spread the endpoints over several groups", subject, u.members, maxGroupMembers))
@@ -97,7 +98,7 @@ func (u groupUse) warnings(id string) (warnings []string) {
 	if len(u.networks) > 1 {
 		var names []string
 		for _, network := range slices.Sorted(maps.Keys(u.networks)) {
-			names = append(names, model.LastSegment(string(network)))
+			names = append(names, failure.LastSegment(string(network)))
 		}
 		warnings = append(warnings, fmt.Sprintf("%s would have members in %d virtual networks (%s), but Azure allows only one; "+
 			"use a separate group for each virtual network", subject, len(names), strings.Join(names, ", ")))

@@ -217,7 +217,7 @@ func (s *removalState) handleSuccessor(r call, owned *owner.Record) (again bool)
 func (s *removalState) warnOfSuccessor(r call, owned owner.Record) {
 	now := r.Situation()
 	v := now.Verdict(owned.Spec)
-	sameInterface := owned.Interface != "" && strings.EqualFold(owned.Interface, model.LastSegment(now.Endpoint.NetworkInterfaceID))
+	sameInterface := owned.Interface != "" && strings.EqualFold(owned.Interface, failure.LastSegment(now.Endpoint.NetworkInterfaceID))
 	mayTarget := v.Targets || now.ServiceGone || !now.Service.Identified()
 	samePlace := mayTarget && now.Endpoint.SubnetID.Equal(owned.Spec.SubnetID)
 	switch {

@@ -36,7 +36,7 @@ func (c *Client) StartSpan(ctx context.Context, name string) (context.Context, f
 	ctx, span := c.tracer().Start(ctx, name, &tracing.SpanOptions{Kind: tracing.SpanKindInternal})
 	ctx = c.WatchPauses(ctx)
 	return pipeline.With(ctx, pipeline.Call{ExpectsMissing: true}), func(err *error) {
-		if !errs.Malformed(*err) {
+		if !failure.Malformed(*err) {
 			*err = pipeline.Interrupted(ctx, *err)
 		}
 		if *err != nil {

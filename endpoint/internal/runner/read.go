@@ -68,7 +68,7 @@ func (r *Run) readAll(ctx context.Context) error {
 	if r.goal.Service {
 		return r.classify([]error{serviceErr}, nil)
 	}
-	if serviceErr != nil && !errors.Is(serviceErr, failure.ErrNotFound) && (r.goal.Removes || errs.Malformed(serviceErr)) {
+	if serviceErr != nil && !errors.Is(serviceErr, failure.ErrNotFound) && (r.goal.Removes || failure.Malformed(serviceErr)) {
 		return serviceErr
 	}
 	if serviceErr == nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
@@ -92,7 +93,7 @@ func (r *Run) tolerate(ctx context.Context, err error) error {
 		r.state.Trouble = decide.Doubt{}
 		return nil
 	}
-	final := ctx.Err() != nil || errs.Malformed(err) || errs.CannotWait(err)
+	final := ctx.Err() != nil || failure.Malformed(err) || errs.CannotWait(err)
 	if final || r.Throttled(err) || !r.state.RetryRead(err, r.client.Timing(), time.Now()) {
 		return err
 	}

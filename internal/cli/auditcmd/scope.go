@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
@@ -111,11 +109,10 @@ func pausedClusters(ctx context.Context, s *session.Session, ids []string) (warn
 // whyUnreadable explains why the private endpoints of a subscription cannot be listed, or returns "".
 func whyUnreadable(ctx context.Context, s *session.Session, subscription string) string {
 	_, err := s.Azure.NewListPrivateEndpointsPager(subscription, nil).NextPage(ctx)
-	var response *azcore.ResponseError
 	switch {
 	case err == nil:
 		return ""
-	case errors.As(err, &response) && response.ErrorCode == "SubscriptionNotFound":
+	case failure.CloudCode(err) == "SubscriptionNotFound":
 		return "Your Azure credential cannot list the private endpoints in this subscription, which may belong to another tenant or have been deleted"
 	case errors.Is(err, endpoint.ErrPermission), errors.Is(err, endpoint.ErrAuthentication), errors.Is(err, endpoint.ErrNotFound):
 		return "Your Azure credential cannot list the private endpoints in this subscription"

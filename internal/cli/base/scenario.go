@@ -64,6 +64,6 @@ func onlyOutside(sim *simulator.Simulator, group, name string) bool {
 	for _, c := range snapshot.Connections {
 		ids = append(ids, c.EndpointID)
 	}
-	ids = slices.DeleteFunc(ids, func(id string) bool { return !strings.EqualFold(locate.LastSegment(id), failure.Pasted(name)) })
+	ids = slices.DeleteFunc(ids, func(id string) bool { return !strings.EqualFold(failure.LastSegment(id), failure.Pasted(name)) })
 	return len(ids) > 0 && !slices.ContainsFunc(ids, locate.Names{ResourceGroup: group}.Selects)
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -66,7 +66,7 @@ func askForApproval(ctx context.Context, a *base.App, s *session.Session, spec e
 // reused while the deletion is in progress.
 func pinned(spec endpoint.Spec, shown endpoint.EndpointSnapshot) approval {
 	if shown.ProvisioningState != "" {
-		spec.SubnetID, spec.CustomNetworkInterfaceName = cmp.Or(spec.SubnetID, shown.SubnetID), locate.LastSegment(shown.NetworkInterfaceID)
+		spec.SubnetID, spec.CustomNetworkInterfaceName = cmp.Or(spec.SubnetID, shown.SubnetID), failure.LastSegment(shown.NetworkInterfaceID)
 		return approval{spec: spec}
 	}
 	// The subnet rules out an endpoint that has no network interface yet.

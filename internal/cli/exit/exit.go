@@ -3,6 +3,7 @@ package exit
 import (
 	"errors"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
@@ -57,7 +58,7 @@ func Of(err error) int {
 		return Interrupted
 	case errors.Is(err, problem.ErrTimedOut):
 		return TimedOut
-	case problem.Malformed(err) && !errors.As(err, &part):
+	case failure.Malformed(err) && !errors.As(err, &part):
 		return Usage
 	}
 	return Failed

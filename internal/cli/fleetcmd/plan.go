@@ -18,7 +18,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
@@ -37,7 +36,7 @@ func (c *command) plan(ctx context.Context) (*output.Document, error) {
 	}
 	var text string
 	switch {
-	case !slices.ContainsFunc(all, func(item fleetrun.Item) bool { return !problem.Malformed(item.Err) }): // the error explains why there is no plan
+	case !slices.ContainsFunc(all, func(item fleetrun.Item) bool { return !failure.Malformed(item.Err) }): // the error explains why there is no plan
 	case c.app.Width > 0 && !c.app.Wide:
 		text = c.screen(ctx, d.Cluster, summary, shown)
 	default:

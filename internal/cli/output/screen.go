@@ -9,7 +9,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -171,7 +170,7 @@ func resourceName(id string) string {
 	if subnet, err := privatelink.ParseSubnetID(id); err == nil {
 		return subnet.VirtualNetworkName + "/" + subnet.Name
 	}
-	return locate.LastSegment(id)
+	return failure.LastSegment(id)
 }
 
 func groupAndName(id string) string {

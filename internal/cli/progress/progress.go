@@ -69,7 +69,7 @@ func (p *Display) Event(e endpoint.Event) {
 		state += " (" + strings.Join(details, "; ") + ")"
 	}
 	if p.Named {
-		state = locate.LastSegment(e.Resource) + ": " + state
+		state = failure.LastSegment(e.Resource) + ": " + state
 	}
 	p.Print(string(e.Step), state)
 }

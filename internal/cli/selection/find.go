@@ -117,7 +117,7 @@ func listedAs(ctx context.Context, s *session.Session, n locate.Names, group end
 		}
 		others, _ := s.InOtherNodeGroups(ctx, listed.service.NodeGroup) // this only improves the message
 		for _, c := range others {
-			if strings.EqualFold(locate.LastSegment(c.EndpointID), failure.Pasted(text)) {
+			if strings.EqualFold(failure.LastSegment(c.EndpointID), failure.Pasted(text)) {
 				return id, &locate.UnnamedError{Missing: missing, Err: problem.Usagef(
 					"the endpoint named %q is in another node group of the cluster; add --node-group %s", text, c.TidbNodeGroupID)}
 			}

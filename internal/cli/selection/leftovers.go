@@ -10,8 +10,8 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -58,7 +58,7 @@ func findLeftovers(ctx context.Context, s *session.Session, spec endpoint.Spec, 
 	var reported []string
 	for _, c := range slices.Concat(found.registrations, otherRegistrations(ctx, s, selected, groupMissing, &l)) {
 		sameID := strings.EqualFold(c.EndpointID, spec.EndpointID.String())
-		if !strings.EqualFold(locate.LastSegment(c.EndpointID), found.name) || sameID && c.NodeGroup == selected {
+		if !strings.EqualFold(failure.LastSegment(c.EndpointID), found.name) || sameID && c.NodeGroup == selected {
 			continue
 		}
 		reported, l.InDoubt = append(reported, c.EndpointID), l.InDoubt || byName || sameID

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -41,7 +42,7 @@ func registeredAs(ctx context.Context, s *session.Session, group endpoint.NodeGr
 	all, err := s.Connections(ctx, service.Snapshot().NodeGroup)
 	found := namesakes{name: name, service: service.Snapshot(), tidbErr: err}
 	for _, c := range all {
-		if strings.EqualFold(locate.LastSegment(c.EndpointID), name) {
+		if strings.EqualFold(failure.LastSegment(c.EndpointID), name) {
 			found.registrations = append(found.registrations, c)
 		}
 	}

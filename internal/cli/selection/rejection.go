@@ -37,7 +37,7 @@ func FindRejection(ctx context.Context, s *session.Session, n locate.Names, text
 	}
 	others, _ := s.InOtherNodeGroups(ctx, found.Service.NodeGroup) // nothing is deleted either way
 	for _, c := range others {
-		if strings.EqualFold(locate.LastSegment(c.EndpointID), failure.Pasted(text)) || strings.EqualFold(c.EndpointID, spec.EndpointID.String()) {
+		if strings.EqualFold(failure.LastSegment(c.EndpointID), failure.Pasted(text)) || strings.EqualFold(c.EndpointID, spec.EndpointID.String()) {
 			return found, problem.Usagef("%s is in another node group of the cluster; add --node-group %s", c.EndpointID, c.TidbNodeGroupID)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
 )
@@ -118,7 +119,7 @@ var entryDetails = regexp.MustCompile(`(line|entry|spec) \d+|but is ".*"$|(its r
 func kindOf(err error, name string) string {
 	text := err.Error()
 	var cause *endpoint.Error
-	for next := err; problem.Malformed(err) && errors.As(next, &cause); next = cause.Err {
+	for next := err; failure.Malformed(err) && errors.As(next, &cause); next = cause.Err {
 		text = strings.ReplaceAll(text, cause.Resource, "") // the rejected value
 	}
 	if name != "" {

@@ -11,7 +11,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
@@ -140,7 +139,7 @@ func (r *Run) skipConnected(ctx context.Context, progress Progress, entries []It
 	// Every entry is planned, so that two entries with the same IP address are still rejected.
 	for result := range r.planAll(ctx, r.withoutJoinedGroups(specsOf(items))) {
 		switch item, p := items[result.Index], result.Plan; {
-		case problem.Malformed(result.Err):
+		case failure.Malformed(result.Err):
 			item.Err = result.Err
 		case result.Err == nil && len(p.Actions)+len(p.Warnings) == 0:
 			item.observe(p.Service, p.Endpoint)

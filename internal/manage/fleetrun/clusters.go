@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -27,7 +28,7 @@ func (r *Run) resolveClusters(ctx context.Context) error {
 		}
 	} else if o.Flags.Cluster == "" && o.Defaults.NodeGroup != "" {
 		// The default node group also applies to an entry that has the ID of the default cluster.
-		if err := r.resolve(ctx, &o.Defaults.Cluster); err != nil && !problem.Malformed(err) {
+		if err := r.resolve(ctx, &o.Defaults.Cluster); err != nil && !failure.Malformed(err) {
 			return err
 		}
 	}
@@ -37,7 +38,7 @@ func (r *Run) resolveClusters(ctx context.Context) error {
 		if failed != nil {
 			return
 		}
-		if err := r.resolve(ctx, cluster); problem.Malformed(err) {
+		if err := r.resolve(ctx, cluster); failure.Malformed(err) {
 			problems.Add(at, err)
 		} else {
 			failed = err

@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -17,7 +17,7 @@ import (
 func (r *Run) readFailed(ctx context.Context, entries []Item) {
 	byGroup := map[endpoint.NodeGroupID][]*Item{}
 	for i, item := range entries {
-		if item.Err != nil && !problem.Malformed(item.Err) && !errors.Is(item.Err, endpoint.ErrAuthentication) {
+		if item.Err != nil && !failure.Malformed(item.Err) && !errors.Is(item.Err, endpoint.ErrAuthentication) {
 			byGroup[item.Spec.NodeGroup] = append(byGroup[item.Spec.NodeGroup], &entries[i])
 		}
 	}

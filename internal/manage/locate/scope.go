@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -39,12 +40,12 @@ func (n Names) Scope() string {
 // Shortest returns the endpoint's name if a command with the flags n and w would resolve it to id, and
 // id otherwise.
 func (n Names) Shortest(d Defaults, w Properties, listed []endpoint.Connection, id string) string {
-	name := LastSegment(id)
+	name := failure.LastSegment(id)
 	located, err := n.Locate(d, w, name)
 	if err == nil && strings.EqualFold(located.String(), id) {
 		return name
 	}
-	same := func(c endpoint.Connection) bool { return strings.EqualFold(LastSegment(c.EndpointID), name) }
+	same := func(c endpoint.Connection) bool { return strings.EqualFold(failure.LastSegment(c.EndpointID), name) }
 	if i := slices.IndexFunc(listed, same); err == nil || i < 0 || !n.Selects(id) || slices.ContainsFunc(listed[i+1:], same) {
 		return id
 	}

@@ -19,6 +19,3 @@ func typedID(text string) string { return windowsPrefix.ReplaceAllString(failure
 
 // CompareFold compares two strings, ignoring case.
 func CompareFold(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) }
-
-// LastSegment returns the name in a resource ID.
-func LastSegment(id string) string { return id[strings.LastIndexByte(id, '/')+1:] }

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
@@ -68,10 +66,4 @@ func InArgument(argument string, err error) error {
 		return nil
 	}
 	return &UsageError{fmt.Errorf("%s: %w", argument, err)}
-}
-
-// Malformed reports whether the library refused an argument before any request.
-func Malformed(err error) bool {
-	var reply *azcore.ResponseError
-	return errors.Is(err, endpoint.ErrInvalidArgument) && !errors.As(err, &reply)
 }

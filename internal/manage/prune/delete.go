@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -189,7 +190,7 @@ func (d *deletion) next(ctx context.Context) []int {
 
 // check reads targets by ID, and sets the error of those that are not the endpoints of the plan.
 func (d *deletion) check(ctx context.Context, indexes []int) {
-	concurrently(len(indexes), d.Concurrency, func(k int) {
+	bulk.Each(len(indexes), d.Concurrency, func(k int) {
 		if target := &d.targets[indexes[k]]; !errors.Is(target.Err, endpoint.ErrMismatch) { // a stale read can show the old endpoint again
 			target.Err = target.checkNotRecreated(ctx, d.Client.Azure())
 		}

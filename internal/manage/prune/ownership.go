@@ -103,7 +103,7 @@ func (f Fleet) existing(ctx context.Context, specs []endpoint.Spec) []inventory.
 		}
 	}
 	groups := slices.Collect(maps.Keys(indexes))
-	concurrently(len(groups), f.Concurrency, func(k int) {
+	bulk.Each(len(groups), f.Concurrency, func(k int) {
 		var err error
 		found, listed := subscriptions[groups[k].SubscriptionID]
 		if !listed {
@@ -114,7 +114,7 @@ func (f Fleet) existing(ctx context.Context, specs []endpoint.Spec) []inventory.
 			results[i] = inventory.Result{Instance: found[inventory.Key(specs[i].ID())], Err: err}
 		}
 	})
-	concurrently(len(specs), f.Concurrency, func(i int) {
+	bulk.Each(len(specs), f.Concurrency, func(i int) {
 		denied := errors.Is(results[i].Err, privatelink.ErrPermission) // the role may cover only single endpoints
 		if denied || errors.Is(results[i].Err, inventory.ErrCrowded) {
 			results[i].Instance, results[i].Err = inventory.Get(ctx, azure, specs[i].ID())

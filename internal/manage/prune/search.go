@@ -7,9 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -37,8 +36,7 @@ func (found endpoints) addAll(ctx context.Context, azure inventory.Azure, scope 
 // inaccessible reports whether Azure hides a resource from the caller, as it does for the
 // subscriptions of other teams and tenants.
 func inaccessible(err error) bool {
-	var response *azcore.ResponseError
-	if errors.As(err, &response) && response.ErrorCode == "SubscriptionNotFound" {
+	if failure.CloudCode(err) == "SubscriptionNotFound" {
 		return true
 	}
 	return errors.Is(err, privatelink.ErrPermission) || errors.Is(err, privatelink.ErrAuthentication) || errors.Is(err, privatelink.ErrNotFound)

@@ -4,13 +4,14 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // AddWarnings records the locks and missing permissions that could block the deletion of each target.
 // The warnings are only a hint, so a failure to read them is ignored.
 func (f Fleet) AddWarnings(ctx context.Context, targets []Target) {
-	concurrently(len(targets), f.Concurrency, func(i int) {
+	bulk.Each(len(targets), f.Concurrency, func(i int) {
 		target := &targets[i]
 		if target.Err != nil || target.OnlyRegistered || ctx.Err() != nil {
 			return
