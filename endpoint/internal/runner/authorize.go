@@ -42,10 +42,26 @@ func (r *Run) authorize(ctx context.Context) error {
 		err = refusal // any other rejection comes after the role check
 	}
 	r.state.RoleUnchecked = r.state.RoleUnchecked && err != nil
+	if ctx.Err() == nil && !refusesKey(err) {
+		err = adviseManualDeletion(err)
+	}
 	if r.goal.Removes {
 		return errs.Wrap(errs.OpDisconnect, e.ID.String(), err)
 	}
 	return err
+}
+
+// adviseManualDeletion adds a remedy that needs no role check. No source shows how TiDB Cloud validates a
+// registered endpoint, so the check may fail every time.
+func adviseManualDeletion(err error) error {
+	var cause *failure.Error
+	if !errors.As(err, &cause) {
+		return err
+	}
+	const remedy = "if the API key has an owner role and only this check keeps failing, " +
+		"delete the private endpoint in Azure, then delete its registration[ with {Client.Disconnect}]"
+	advised := *cause
+	return failure.Advise(&advised, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(cause.Remedy, cause.Advice), remedy}))
 }
 
 // refusesKey reports whether an error is one of TiDB Cloud's documented refusals of an API key.

@@ -110,6 +110,36 @@ func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
 	}
 }
 
+func TestDeletionHasARemedyIfTheRoleCheckAlwaysFails(t *testing.T) {
+	t.Parallel()
+	for form, advised := range map[errorForm]bool{
+		{500, `{"code":500,"message":"m"}`}:      true,
+		{501, `{"code":12,"message":"m"}`}:       true,
+		{403, `{"code":403,"message":"m"}`}:      true,
+		{502, `<html>Proxy error</html>`}:        true,
+		{403, `{"code":49900003,"message":"m"}`}: false,
+	} {
+		for caller, remove := range fixture.Removers() {
+			synctest.Test(t, func(t *testing.T) {
+				var connected atomic.Bool
+				w := form.respondTo(t, func(r *http.Request) bool { return connected.Load() && isRoleCheck(r) })
+				w.Connect(t)
+				connected.Store(true)
+				err := remove(t.Context(), w)
+				if err == nil || strings.Contains(err.Error(), "delete the private endpoint in Azure, then") != advised {
+					t.Fatalf("%s, %v: got %v, want an error that advises a manual deletion: %t", caller, form, err, advised)
+				}
+				w.WantConnected(t)
+				if advised {
+					w.DeleteInAzure(t, true)
+					fixture.Check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+					w.WantDisconnected(t)
+				}
+			})
+		}
+	}
+}
+
 func TestFleetSharesAnUnexplainedRoleCheck(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
