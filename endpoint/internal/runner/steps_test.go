@@ -94,6 +94,26 @@ func TestCreateEndpointConfirmsABrokenEndpointIfThereIsTime(t *testing.T) {
 	}
 }
 
+func TestCreateEndpointWaitsForADeletedRegistrationOnlyIfThereIsTime(t *testing.T) {
+	t.Parallel()
+	for timeout, want := range map[time.Duration]endpoint.Status{30 * time.Second: endpoint.StatusDeleting, time.Hour: endpoint.StatusNotRegistered} {
+		synctest.Test(t, func(t *testing.T) {
+			clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDeleting})
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			defer cancel()
+			service, err := clouds.Client.Service(ctx, clouds.Spec.NodeGroup, nil)
+			fixture.Check(t, err)
+			ep, err := service.CreateEndpoint(ctx, clouds.Spec, nil)
+			if err != nil {
+				t.Fatalf("with a timeout of %v: %v", timeout, err)
+			}
+			if ep.Status() != want {
+				t.Errorf("with a timeout of %v: got %s, want %s", timeout, ep.Status(), want)
+			}
+		})
+	}
+}
+
 // With stale reads and a second caller as the only faults, the first attempt must succeed.
 func TestStepsOutlastStaleReads(t *testing.T) {
 	t.Parallel()
