@@ -158,3 +158,20 @@ func TestCostOfTheSteps(t *testing.T) {
 		}
 	})
 }
+
+// The address matters only to a registration, and the old registration prevents a new one.
+func TestCreateEndpointUnderAnOldRegistrationNeedsNoInterface(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateGone})
+		fixture.Check(t, clouds.Simulator.DefineAzureRole("narrow", []string{"*"}, []string{"Microsoft.Network/networkInterfaces/read"}))
+		fixture.Check(t, clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, "narrow"))
+		service, err := clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+		fixture.Check(t, err)
+		ep, err := service.CreateEndpoint(t.Context(), clouds.Spec, nil)
+		fixture.Check(t, err)
+		if got := ep.Snapshot().ProvisioningState; got != "Succeeded" {
+			t.Errorf("got the provisioning state %q, want Succeeded", got)
+		}
+	})
+}

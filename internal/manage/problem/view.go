@@ -1,15 +1,12 @@
 package problem
 
 import (
-	"context"
-	"errors"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
-// View describes the failure of one item in a list. All fields are empty if the item has not failed.
+// View is what went wrong with one of many; all fields are "" if nothing did.
 type View struct {
 	Error  string        `json:"error"`
 	Remedy string        `json:"remedy"`
@@ -28,11 +25,7 @@ func (w Words) Failure(err error) View {
 			remedies = append(remedies, p.Remedy)
 		}
 	}
-	code := Code(err)
-	if errors.Is(err, pipeline.ErrCannotWait) && errors.Is(err, context.DeadlineExceeded) {
-		code = endpoint.CodeTimeout // as if the command had waited for its timeout
-	}
-	return View{strings.Join(texts, "; "), strings.Join(remedies, "; "), code}
+	return View{strings.Join(texts, "; "), strings.Join(remedies, "; "), Code(err)}
 }
 
 // String returns the error and the remedy in one line.
