@@ -3,6 +3,7 @@ package fleetrun
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
@@ -102,6 +104,9 @@ func (r *Run) connect(ctx context.Context, progress Progress) []Item {
 		if item.Err = result.Err; result.Err == nil {
 			e := result.Endpoint.Snapshot() // its target has been checked
 			item.observe(endpoint.ServiceSnapshot{NodeGroup: item.Spec.NodeGroup, ResourceID: e.ServiceID}, e)
+		}
+		if errors.Is(item.Err, pipeline.ErrCannotWait) && errors.Is(item.Err, context.DeadlineExceeded) {
+			item.Err = failure.Mark(problem.ErrTimedOut, item.Err) // scripts get the same code as after waiting for the timeout
 		}
 		did := record.Of(item.Spec.EndpointID)
 		item.applied = changeOf(did)
