@@ -11,8 +11,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 )
 
 // While a key is refused, one member a minute tries it. Once it is accepted, all are looked at.
@@ -102,7 +102,7 @@ func TestFleetGoesOnAfterAnOutage(t *testing.T) {
 						} else if since > length/2 {
 							asked++
 						}
-						return traffic.Refusal(r, http.StatusServiceUnavailable), nil
+						return wire.Refusal(r, http.StatusServiceUnavailable), nil
 					})
 					for len(addresses(fleet)) < 8 {
 						w.UseTransport(t, transport, w.Sim.Account().APIKey, policy.RetryOptions{})

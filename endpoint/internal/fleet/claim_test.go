@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
 // During a removal, a member shows the whole spec that last described its endpoint.

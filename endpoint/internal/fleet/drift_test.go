@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
 // Drift is found by the next look: endpoints that somebody deleted come back, one that

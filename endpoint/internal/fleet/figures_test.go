@@ -13,8 +13,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -25,11 +25,11 @@ type meter struct {
 	mu      sync.Mutex
 	total   int
 	minutes map[time.Time]int
-	kinds   map[traffic.Request]int
+	kinds   map[wire.Request]int
 }
 
 func (m *meter) transport(sim *simulator.Simulator) policy.Transporter {
-	m.minutes, m.kinds = map[time.Time]int{}, map[traffic.Request]int{}
+	m.minutes, m.kinds = map[time.Time]int{}, map[wire.Request]int{}
 	return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 		resp, err := sim.Do(r)
 		if err == nil && strings.Contains(r.URL.Host, fixture.TiDBHost) {
@@ -37,7 +37,7 @@ func (m *meter) transport(sim *simulator.Simulator) policy.Transporter {
 			defer m.mu.Unlock()
 			if m.total++; resp.StatusCode != http.StatusUnauthorized {
 				m.minutes[time.Now().Truncate(time.Minute)]++
-				m.kinds[traffic.RequestOf(r)]++
+				m.kinds[wire.RequestOf(r)]++
 			}
 		}
 		return resp, err

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
 // addresses are those of the fleet's ready endpoints, by name.

@@ -15,8 +15,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 )
 
 // Removals that the rate limit holds up between a list and a look of their own wait for its reset.
@@ -51,18 +51,18 @@ func TestStepFleetGoesOnAfterAFailedPage(t *testing.T) {
 		fleet, _ = w.Steps(t, fleet, w.Sim, endpoint.StepFleetOptions{})
 		time.Sleep(time.Hour)
 		met, transport := 0, smallPages(asked.transport(w.Sim))
-		fleet, _ = w.Steps(t, fleet, failing(transport, traffic.ListAll, func() bool { met++; return met == 5 }), endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
-		if len(addresses(fleet)) != 24 || asked.kinds[traffic.ListAll] != 12 || asked.kinds[traffic.ListGroup]+asked.kinds[traffic.GetConnection] != 0 {
+		fleet, _ = w.Steps(t, fleet, failing(transport, wire.ListAll, func() bool { met++; return met == 5 }), endpoint.StepFleetOptions{LookAgainAfter: time.Hour})
+		if len(addresses(fleet)) != 24 || asked.kinds[wire.ListAll] != 12 || asked.kinds[wire.ListGroup]+asked.kinds[wire.GetConnection] != 0 {
 			t.Errorf("%d are ready after %v", len(addresses(fleet)), asked.kinds)
 		}
 	})
 }
 
 // failing refuses requests of a kind when fails says so.
-func failing(next policy.Transporter, kind traffic.Request, fails func() bool) policy.Transporter {
+func failing(next policy.Transporter, kind wire.Request, fails func() bool) policy.Transporter {
 	return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
-		if traffic.RequestOf(r) == kind && r.Header.Get("Authorization") != "" && fails() {
-			return traffic.Refusal(r, http.StatusInternalServerError), nil
+		if wire.RequestOf(r) == kind && r.Header.Get("Authorization") != "" && fails() {
+			return wire.Refusal(r, http.StatusInternalServerError), nil
 		}
 		return next.Do(r)
 	})
@@ -75,7 +75,7 @@ func smallPages(next policy.Transporter) policy.Transporter {
 	return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 		resp, err := next.Do(r)
 		token := r.URL.Query().Get("pageToken")
-		if traffic.RequestOf(r) != traffic.ListAll || err != nil || token == "" && resp.StatusCode != http.StatusOK {
+		if wire.RequestOf(r) != wire.ListAll || err != nil || token == "" && resp.StatusCode != http.StatusOK {
 			return resp, err
 		}
 		var page struct {
@@ -132,8 +132,8 @@ func TestStepFleetGoesOnWithAListing(t *testing.T) {
 		if all := problems(fleet); len(all) > 0 || w.Active(t) != endpoints {
 			t.Errorf("problems %v", all)
 		}
-		if got := asked.kinds[traffic.ListAll]; got != pages || asked.kinds[traffic.GetConnection] != 0 || steps < 2 {
-			t.Errorf("%d pages, want %d, and %d single looks in %d steps", got, pages, asked.kinds[traffic.GetConnection], steps)
+		if got := asked.kinds[wire.ListAll]; got != pages || asked.kinds[wire.GetConnection] != 0 || steps < 2 {
+			t.Errorf("%d pages, want %d, and %d single looks in %d steps", got, pages, asked.kinds[wire.GetConnection], steps)
 		}
 	})
 }
@@ -155,7 +155,7 @@ func TestStepFleetListsLittleByLittle(t *testing.T) {
 			t.Errorf("problems %v", all)
 		}
 		// The reserve leaves 8 requests per minute. A new client needs one more to learn that they are used.
-		if asked.kinds[traffic.GetConnection] > 0 || asked.kinds[traffic.ListAll] > 100 || asked.most() > 8+1 {
+		if asked.kinds[wire.GetConnection] > 0 || asked.kinds[wire.ListAll] > 100 || asked.most() > 8+1 {
 			t.Errorf("at most %d requests a minute: %v", asked.most(), asked.kinds)
 		}
 	})
@@ -176,7 +176,7 @@ func TestStepFleetGivesUpALongListing(t *testing.T) {
 		sim := asked.transport(w.Sim)
 		endless := fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 			resp, err := sim.Do(r)
-			if traffic.RequestOf(r) != traffic.ListAll || err != nil || resp.StatusCode == http.StatusUnauthorized {
+			if wire.RequestOf(r) != wire.ListAll || err != nil || resp.StatusCode == http.StatusUnauthorized {
 				return resp, err
 			}
 			token := r.URL.Query().Get("pageToken") + "x"
@@ -186,7 +186,7 @@ func TestStepFleetGivesUpALongListing(t *testing.T) {
 		if all := problems(fleet); len(all) > 0 || w.Active(t) != endpoints {
 			t.Errorf("problems %v", all)
 		}
-		if asked.kinds[traffic.ListAll] > 100 {
+		if asked.kinds[wire.ListAll] > 100 {
 			t.Errorf("%v", asked.kinds)
 		}
 	})
@@ -205,7 +205,7 @@ func TestStepFleetGoesOnAfterHalfALook(t *testing.T) {
 		busy := fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 			gone := len(w.Sim.Snapshot().Connections) == 0
 			if gone && r.Method == http.MethodGet && path.Base(path.Dir(r.URL.Path)) == "privateEndpoints" && met.Add(1) == 1 {
-				return traffic.Refusal(r, http.StatusTooManyRequests, "Retry-After", "60"), nil
+				return wire.Refusal(r, http.StatusTooManyRequests, "Retry-After", "60"), nil
 			}
 			return w.Sim.Do(r)
 		})

@@ -12,8 +12,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -69,7 +69,7 @@ func TestHalfARemovalSaysWhatIsLeft(t *testing.T) {
 				closed := false
 				w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 					if closed && strings.Contains(r.URL.Host, fixture.AzureHost) {
-						return traffic.Refusal(r, http.StatusForbidden), nil
+						return wire.Refusal(r, http.StatusForbidden), nil
 					}
 					closed = closed || r.Method == http.MethodDelete
 					return w.Sim.Do(r)

@@ -14,8 +14,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -68,7 +68,7 @@ func FuzzSavedFleet(f *testing.F) {
 		synctest.Test(t, func(t *testing.T) {
 			w := fixture.New(t, fixture.Options{Transport: func(*simulator.Simulator) policy.Transporter {
 				return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
-					return traffic.Refusal(r, http.StatusServiceUnavailable), nil
+					return wire.Refusal(r, http.StatusServiceUnavailable), nil
 				})
 			}})
 			for range 3 {

@@ -10,8 +10,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 )
 
 // While a cloud refuses everything, each step names it, with since when and until when, and the
@@ -42,7 +42,7 @@ func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 				start, length := time.Now(), 4*time.Minute
 				transport := fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 					if strings.Contains(r.URL.Host, test.host) && time.Since(start) < length {
-						return traffic.Refusal(r, test.status, test.header...), nil
+						return wire.Refusal(r, test.status, test.header...), nil
 					}
 					return w.Sim.Do(r)
 				})

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
@@ -72,7 +72,7 @@ func TestSmallFleetListsNothingWhenAllIsWell(t *testing.T) {
 		time.Sleep(time.Hour)
 		var asked meter
 		small, _ = w.Steps(t, small, asked.transport(w.Sim), options)
-		if len(addresses(small)) != 5 || asked.kinds[traffic.ListAll]+asked.kinds[traffic.ListGroup] > 0 || asked.kinds[traffic.GetConnection] != 5 {
+		if len(addresses(small)) != 5 || asked.kinds[wire.ListAll]+asked.kinds[wire.ListGroup] > 0 || asked.kinds[wire.GetConnection] != 5 {
 			t.Errorf("%d are ready after %v", len(addresses(small)), asked.kinds)
 		}
 		w.Spec = specs[0]

@@ -14,7 +14,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
 // A deletion that has to wait for a cloud is decided anew afterwards: in the meantime somebody else

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
 // No stored state makes Reconcile panic or change an endpoint that works.

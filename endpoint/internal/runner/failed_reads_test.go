@@ -14,19 +14,19 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // meeting returns a transport that calls a function before each request with its kind and n, the
 // number of requests of that kind so far. If the function returns nil, nil, the request is
 // sent.
-func meeting(f func(sim *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error)) func(*simulator.Simulator) policy.Transporter {
+func meeting(f func(sim *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error)) func(*simulator.Simulator) policy.Transporter {
 	return func(sim *simulator.Simulator) policy.Transporter {
-		met := map[traffic.Request]int{}
+		met := map[wire.Request]int{}
 		return fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
-			kind := traffic.RequestOf(r)
+			kind := wire.RequestOf(r)
 			met[kind]++
 			if resp, err := f(sim, r, kind, met[kind]); resp != nil || err != nil {
 				return resp, err
@@ -41,8 +41,8 @@ func meeting(f func(sim *simulator.Simulator, r *http.Request, kind traffic.Requ
 func TestRefusedRegistrationOfWhatIsDead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
-			if kind == traffic.Register && n == 1 {
+		w := fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
+			if kind == wire.Register && n == 1 {
 				return nil, sim.DisconnectConnection(sim.Snapshot().PrivateEndpoints[0].ID)
 			}
 			return nil, nil
@@ -61,12 +61,12 @@ func TestRefusedRegistrationOfWhatIsDead(t *testing.T) {
 func TestFailedLookDoesNotMakeWhatIsMissing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
+		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
 			switch {
-			case kind == traffic.GetCluster && n == 1:
-				return traffic.Refusal(r, 404), nil
-			case kind == traffic.GetNetwork && n <= 2: // a 401 is sent again once
-				return traffic.Refusal(r, 401), nil
+			case kind == wire.GetCluster && n == 1:
+				return wire.Refusal(r, 404), nil
+			case kind == wire.GetNetwork && n <= 2: // a 401 is sent again once
+				return wire.Refusal(r, 401), nil
 			}
 			return nil, nil
 		})})
@@ -100,12 +100,12 @@ func TestNothingIsDecidedAboutHalfALook(t *testing.T) {
 		t.Run(verb, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
+				w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
 					switch {
-					case kind == traffic.GetCluster && n == 1:
-						return traffic.Refusal(r, 404), nil
-					case kind == traffic.GetService && n == 1:
-						return traffic.Refusal(r, 403), nil
+					case kind == wire.GetCluster && n == 1:
+						return wire.Refusal(r, 404), nil
+					case kind == wire.GetService && n == 1:
+						return wire.Refusal(r, 403), nil
 					}
 					return nil, nil
 				})})
@@ -123,8 +123,8 @@ func TestDisconnectWhileTheClusterGoes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w *fixture.Clouds
-		w = fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
-			if kind != traffic.Unregister || n > 1 {
+		w = fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
+			if kind != wire.Unregister || n > 1 {
 				return nil, nil
 			}
 			other := &fixture.Clouds{Sim: sim}
@@ -154,8 +154,8 @@ func TestLostCreationKeepsWhatOthersAdd(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				var w *fixture.Clouds
-				w = fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
-					if kind != traffic.PutEndpoint || n > 1 {
+				w = fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
+					if kind != wire.PutEndpoint || n > 1 {
 						return nil, nil
 					}
 					resp, err := sim.Do(r)
@@ -168,7 +168,7 @@ func TestLostCreationKeepsWhatOthersAdd(t *testing.T) {
 						text := strings.Replace(string(w.SendToAzure(t, http.MethodGet, "")), "{", `{"tags":{"added-by":"another"},`, 1)
 						w.SendToAzure(t, http.MethodPut, text)
 					}()
-					return traffic.Refusal(r, status, "Retry-After", "30"), nil
+					return wire.Refusal(r, status, "Retry-After", "30"), nil
 				})})
 				w.Connect(t)
 				w.WantConnected(t)
@@ -185,12 +185,12 @@ func TestRefusedCreationWaitsAsAsked(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var refused, again time.Time
-		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind traffic.Request, n int) (*http.Response, error) {
+		w := fixture.New(t, fixture.Options{Transport: meeting(func(_ *simulator.Simulator, r *http.Request, kind wire.Request, n int) (*http.Response, error) {
 			switch {
-			case kind == traffic.PutEndpoint && n == 1:
+			case kind == wire.PutEndpoint && n == 1:
 				refused = time.Now()
-				return traffic.Refusal(r, 503, "Retry-After", "47"), nil
-			case kind == traffic.PutEndpoint:
+				return wire.Refusal(r, 503, "Retry-After", "47"), nil
+			case kind == wire.PutEndpoint:
 				again = time.Now()
 			}
 			return nil, nil
@@ -208,8 +208,8 @@ func TestLostDeletionIsLookedFor(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sent := 0
-		w := fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind traffic.Request, _ int) (*http.Response, error) {
-			if kind != traffic.DeleteEndpoint {
+		w := fixture.New(t, fixture.Options{Transport: meeting(func(sim *simulator.Simulator, r *http.Request, kind wire.Request, _ int) (*http.Response, error) {
+			if kind != wire.DeleteEndpoint {
 				return nil, nil
 			}
 			if sent++; sent > 1 {

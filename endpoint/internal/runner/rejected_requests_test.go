@@ -13,8 +13,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fixture"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/traffic"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
@@ -26,7 +26,7 @@ type refusal struct {
 
 func refusals() (all []refusal) {
 	status := func(name string, status int, header ...string) {
-		all = append(all, refusal{name, func(r *http.Request) (*http.Response, error) { return traffic.Refusal(r, status, header...), nil }})
+		all = append(all, refusal{name, func(r *http.Request) (*http.Response, error) { return wire.Refusal(r, status, header...), nil }})
 	}
 	status("401", http.StatusUnauthorized)
 	status("403", http.StatusForbidden)

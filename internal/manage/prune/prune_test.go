@@ -18,7 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// The random test of this package is TestPruning in endpoint/internal/scenarios.
+// The random test of this package is TestPruning in endpoint/internal/test/differential.
 
 type fixture struct {
 	*testing.T
