@@ -106,7 +106,7 @@ func (r *Run) connect(ctx context.Context, progress Progress) []Item {
 			item.observe(endpoint.ServiceSnapshot{NodeGroup: item.Spec.NodeGroup, ResourceID: e.ServiceID}, e)
 		}
 		if errors.Is(item.Err, pipeline.ErrCannotWait) && errors.Is(item.Err, context.DeadlineExceeded) {
-			item.Err = failure.Mark(problem.ErrTimedOut, item.Err) // scripts get the same code as after waiting for the timeout
+			item.Err = failure.AlsoMatching(item.Err, problem.ErrTimedOut) // scripts get the same code as after waiting for the timeout
 		}
 		did := record.Of(item.Spec.EndpointID)
 		item.applied = changeOf(did)
