@@ -218,7 +218,12 @@ func TestAuditOfManyEndpoints(t *testing.T) {
 					e.DeleteInAzure(t, true)
 					e.Spec.PrivateIPAddress = ""
 				}, "NoPrivateEndpoint: tidbcloud"},
-				{"e-dead", func() { e.Connect(t); fixture.Check(t, e.Sim.DisconnectConnection(e.Spec.EndpointID.String())) }, "Dead: azure, tidbcloud"},
+				{"e-dead", func() {
+					e.Spec.PrivateIPAddress = "10.0.0.51" // an address that no live endpoint has
+					e.Connect(t)
+					fixture.Check(t, e.Sim.DisconnectConnection(e.Spec.EndpointID.String()))
+					e.Spec.PrivateIPAddress = ""
+				}, "Dead: azure, tidbcloud"},
 			} {
 				name := fmt.Sprintf("%s-%02d", step.name, i)
 				e.named(t, name)

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -44,18 +43,15 @@ const (
 )
 
 // useOf decides whether a registration's host name may be in use. It may be if its IP address belongs to a live
-// endpoint of any cluster, or if that could not be determined. The audit and the last check before a deletion
-// both ask this function.
+// endpoint of any cluster, or if that could not be determined. The host name resolves to the same address in every
+// virtual network. The audit and the last check before a deletion both ask this function.
 func (a addresses) useOf(registration model.Connection) hostUse {
 	address := registration.PrivateIPAddress
-	own := a.endpoints[strings.ToLower(registration.EndpointID)]
 	switch {
 	case registration.Host == "":
 		return hostUse{}
 	case address == "":
 		return hostUse{reason: hostWithoutAddress}
-	case own != nil && own.dead() && own.azure.PrivateIPAddress == address:
-		return hostUse{} // any other endpoint with this address is in an unrelated virtual network
 	}
 	var keys []string
 	for key, c := range a.endpoints {

@@ -194,13 +194,11 @@ func ignoreNotFound(err error) error {
 
 // readAddresses reads the IP addresses that the lists omit and that can affect a decision.
 func (s *survey) readAddresses(ctx context.Context, subscriptions []string) error {
-	own, addresses := map[string]bool{}, map[string]bool{}
+	addresses := map[string]bool{}
 	for _, f := range s.leftovers {
-		own[strings.ToLower(f.EndpointID)], addresses[f.Connection.PrivateIPAddress] = true, true
+		addresses[f.Connection.PrivateIPAddress] = true
 	}
-	err := s.readEach(ctx, subscriptions, func(c *candidate) bool {
-		return c.azure.PrivateIPAddress == "" && (own[inventory.Key(c.azure.ID)] || s.mayReachCluster(c))
-	})
+	err := s.readEach(ctx, subscriptions, func(c *candidate) bool { return c.azure.PrivateIPAddress == "" && s.mayReachCluster(c) })
 	// One response is not enough to dismiss an endpoint that is registered with a leftover's address.
 	return cmp.Or(err, s.readEach(ctx, subscriptions, func(c *candidate) bool {
 		return c.missing && slices.ContainsFunc(c.listed, func(l model.Connection) bool { return addresses[l.PrivateIPAddress] })

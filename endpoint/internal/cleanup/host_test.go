@@ -102,6 +102,20 @@ func TestAuditAndLastCheckAgreeOnHostNames(t *testing.T) {
 	}
 }
 
+// The dead endpoint still has its IP address, but its host name reaches the cluster from another virtual network.
+func TestHostNameThatWorksInAnotherNetworkStays(t *testing.T) {
+	for name, prepare := range map[string]setup{"resource ID": steps(connect, reject), "alias": rejectedAlias} {
+		run(t, name, prepare, func(t *testing.T, w *fixture.Clouds) {
+			saved := audit(t, w)
+			subnet := w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "standby", AddressPrefix: "10.0.0.0/24"})
+			_, err := w.Sim.AddEndpoint(simulator.Endpoint{Name: "next", SubnetID: subnet, PrivateIPAddress: saved[0].Connection.PrivateIPAddress})
+			fixture.Check(t, err)
+			mustSkip(t, w, saved, "the IP address of the private endpoint next")
+			mustSkip(t, w, audit(t, w), "did not mark it")
+		})
+	}
+}
+
 func TestFailedListStopsTheDeletion(t *testing.T) {
 	for _, path := range []string{"/projects", "/clusters/-/tidbNodeGroups/-/privateEndpointConnections", "/privateEndpoints", "/privateEndpoints/working"} {
 		run(t, path, orphaned, func(t *testing.T, w *fixture.Clouds) {
