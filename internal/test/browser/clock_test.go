@@ -139,3 +139,20 @@ func TestConnect(t *testing.T) {
 	b.verdict("This simulator is embedded in a Go application")
 	b.quiet()
 }
+
+func TestClientSetupWithTLS(t *testing.T) {
+	t.Parallel()
+	b := open(t, serve(t, "-http=false")+"/_sim/#/connect")
+	b.sees("PowerShell cannot read")
+	copied := b.clipboard()
+	for client, want := range map[string]string{
+		"Azure CLI":  "export AZURE_CONFIG_DIR=$PWD/azure REQUESTS_CA_BUNDLE=$SSL_CERT_FILE\n",
+		"JavaScript": "// NODE_EXTRA_CA_CERTS=$SSL_CERT_FILE\n",
+		"curl":       `curl --cacert "$SSL_CERT_FILE" --digest -u`,
+		"mysql":      `curl --cacert "$SSL_CERT_FILE" "$PRIVATELINKSIM_URL/`,
+	} {
+		b.click("Copy the setup for " + client)
+		b.until(copied + `?.startsWith(` + quoted(want) + `)`)
+	}
+	b.quiet()
+}

@@ -69,6 +69,7 @@ func open(t *testing.T, address string) *tab {
 	browsers <- struct{}{}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience),
 		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-quic", true),
+		chromedp.Flag("allow-insecure-localhost", true),                                                       // privatelinksim has its own CA
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true)) // it asks no other host
 	allocator, end := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, cancel := chromedp.NewContext(allocator)

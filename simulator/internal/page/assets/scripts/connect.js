@@ -42,8 +42,8 @@ const options = { authorityHost: process.env.PRIVATELINKSIM_URL, disableInstance
 const credential = new ClientSecretCredential(process.env.AZURE_TENANT_ID, process.env.AZURE_CLIENT_ID, process.env.AZURE_CLIENT_SECRET, options);
 const network = new NetworkManagementClient(credential, process.env.AZURE_SUBSCRIPTION_ID, { endpoint: process.env.PRIVATELINKSIM_URL });
 `],
-  ['curl', 'Send an authenticated TiDB Cloud request', false, 'curl CA--digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"\n'],
-  ['mysql', 'Find an endpoint’s port (needs a backend)', false, 'curl CA"$PRIVATELINKSIM_URL/_sim/endpoints"   # lists the local address of each Active endpoint\n'],
+  ['curl', 'Send an authenticated TiDB Cloud request', false, 'curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"\n'],
+  ['mysql', 'Find an endpoint’s port (needs a backend)', false, 'curl --cacert "$SSL_CERT_FILE" "$PRIVATELINKSIM_URL/_sim/endpoints"   # lists the local address of each Active endpoint\n'],
 ];
 
 export function Connect() {
@@ -56,9 +56,9 @@ export function Connect() {
       <p class="cause">Other clients can reach both clouds at <b>${location.origin}</b>. Get the credentials from the Go application.</p><${CopyEnvironment}/>`;
   }
   return html`${head}<h2 class="verdict">Set these variables, then start your client</h2>
-    <p class="cause">The tidbprivatelink CLI needs only these variables. Some other clients also need the setup below. The values remain valid after a reset.</p><${CopyEnvironment} n=${lines?.length || 0}/>
+    <p class="cause">The tidbprivatelink CLI needs only these variables. Some other clients also need the setup below. The values remain valid after a reset. PowerShell cannot read this syntax, so use the line in <b>privatelinksim -help</b> there.</p><${CopyEnvironment} n=${lines?.length || 0}/>
     <section class="lines"><pre tabindex="0" role="region" aria-label="Environment variables">${lines?.map((/** @type {string} */ line) => html`<span class="cut">${line.replace(secret, '$1••••••••').replaceAll("'", '')}</span>`)}</pre></section>
     <section><h3>Client setup</h3><ul class="todo">${programs.map(([name, what, tls, text]) => html`<li key=${name} class="two"><b>${name}</b>
       <span class="soft">${tls && plain ? 'Requires TLS. Start privatelinksim without -http.' : what}</span>
-      ${(!tls || !plain) && html`<${Copy} what=${`the setup for ${name}`} text=${text.replace('CA', plain ? '' : '--cacert "$SSL_CERT_FILE" ')}/>`}</li>`)}</ul></section>`;
+      ${(!tls || !plain) && html`<${Copy} what=${`the setup for ${name}`} text=${plain ? text.replace('--cacert "$SSL_CERT_FILE" ', '') : text}/>`}</li>`)}</ul></section>`;
 }
