@@ -28,11 +28,15 @@ func TestCompletion(t *testing.T) {
 			t.Errorf("%q: %+v, want %q", line, r, want)
 		}
 	}
-	bash, err := exec.LookPath("bash")
-	if err != nil {
-		t.Skip(err)
+}
+
+func TestBashReadsCompletion(t *testing.T) {
+	t.Parallel()
+	// On Windows, bash can be WSL's launcher, which fails if no distribution is installed.
+	if err := exec.CommandContext(t.Context(), "bash", "-c", "true").Run(); err != nil {
+		t.Skipf("this test needs bash: %v", err)
 	}
-	c := exec.CommandContext(t.Context(), bash, "-n")
+	c := exec.CommandContext(t.Context(), "bash", "-n")
 	c.Stdin = strings.NewReader(invoke(t, nil, "", "completion", "bash").out)
 	if out, err := c.CombinedOutput(); err != nil {
 		t.Errorf("bash does not read its completion: %v\n%s", err, out)

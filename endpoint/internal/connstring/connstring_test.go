@@ -123,7 +123,9 @@ func FuzzQuoting(f *testing.F) {
 		if read, err := url.QueryUnescape(queryEscape(s)); err != nil || read != s {
 			t.Errorf("query %s reads back as %q, %v", queryEscape(s), read, err)
 		}
-		out, err := exec.Command(sh, "-c", "printf %s x"+shell.POSIXPart(s)).Output()
+		printf := exec.Command(sh)
+		printf.Stdin = strings.NewReader("printf %s x" + shell.POSIXPart(s)) // on Windows, an argument would be parsed twice
+		out, err := printf.Output()
 		if err != nil || string(out) != "x"+s {
 			t.Errorf("word %s reads back as %q, %v", shell.POSIXPart(s), out, err)
 		}
