@@ -106,7 +106,7 @@ func (o rejectOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	d := rejectDocument(rejectView{e.ID.String(), deleted}, "rejected", e.ID.String())
-	d.Next = "Nothing was changed in Azure. The endpoint's owner must delete the private endpoint.\n"
+	d.Next = "Nothing was changed in Azure. If nobody needs the private endpoint, its owner must delete it.\n"
 	return d, nil
 }
 

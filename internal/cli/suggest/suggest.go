@@ -82,6 +82,12 @@ func (s Suggester) fix(ctx context.Context, spec endpoint.Spec, found endpoint.L
 		return base.Suggestion{Purpose: "To finish connecting the endpoint", Command: s.connect(found.Endpoint.Spec())}
 	case recreatedInAzure && e.PrivateIPAddress == e.Connection.PrivateIPAddress:
 		return s.reconnect(spec, found)
+	case found.State == endpoint.StateFailed && e.ConnectionStatus == privatelink.ConnectionStatusPending:
+		target := append([]string{spec.ID().String(), "--cluster", spec.NodeGroup.Cluster, "--node-group", spec.NodeGroup.ID}, s.global...)
+		return base.Suggestion{
+			Purpose: "To keep the private endpoint and register it again",
+			Command: problem.CommandLine(append([]string{"reject"}, target...)) + " && " + problem.CommandLine(append([]string{"accept"}, target...)),
+		}
 	case found.State == endpoint.StateFailed, found.State == endpoint.StateWrongAddress, dead(e), recreatedInAzure:
 		spec.MaxReplacements = 1
 		purpose := "To replace the endpoint and keep its settings"
