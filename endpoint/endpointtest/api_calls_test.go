@@ -33,10 +33,10 @@ var apiCalls = map[string]func(*subject, endpoint.EndpointSnapshot) error{
 		return errOf(s.Azure.GetSubnet(s.ctx, e.SubnetID, nil))
 	},
 	"privatelink.ListObstacles": func(s *subject, e endpoint.EndpointSnapshot) error {
-		return errOf(s.Azure.ListObstacles(s.ctx, e.ID, nil))
+		return errOf(s.Azure.ListObstacles(s.ctx, e.ID, nil)) //nolint:staticcheck // deprecated calls must report an interruption too
 	},
 	"privatelink.MayReadNetworkInterfaces": func(s *subject, e endpoint.EndpointSnapshot) error {
-		return s.Azure.MayReadNetworkInterfaces(s.ctx, e.ID.SubscriptionID, e.ID.ResourceGroupName)
+		return s.Azure.MayReadNetworkInterfaces(s.ctx, e.ID.SubscriptionID, e.ID.ResourceGroupName) //nolint:staticcheck // as above
 	},
 	"privatelink pager": func(s *subject, e endpoint.EndpointSnapshot) error {
 		return errOf(s.Azure.NewListPrivateEndpointsPager(e.ID.SubscriptionID, nil).NextPage(s.ctx))

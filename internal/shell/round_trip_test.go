@@ -90,7 +90,7 @@ func TestPowerShellString(t *testing.T) {
 	}
 	var wantBytes strings.Builder
 	for _, text := range want {
-		fmt.Fprintln(&wantBytes, []byte(text))
+		fmt.Fprintf(&wantBytes, "%d\n", []byte(text))
 	}
 	if diff := cmp.Diff(wantBytes.String(), strings.ReplaceAll(string(out), "\r", "")); diff != "" {
 		t.Errorf("the strings differ (-want +got):\n%s", diff)

@@ -36,7 +36,7 @@ func (r *Run) explainCreation(ctx context.Context, err error) error {
 		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"
 		explained.Remedy = "wait, then try again, or use another name"
 	case r.spec.PrivateIPAddress != "" && !hasOtherCause(err):
-		failure.Advise(&explained, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(azure.Remedy, azure.Advice), errs.RemedyStaticAddress}))
+		return failure.Advise(&explained, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(azure.Remedy, azure.Advice), errs.RemedyStaticAddress}))
 	}
 	return &explained
 }
