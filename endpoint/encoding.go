@@ -94,7 +94,7 @@ func decodeFor[T any](receiver *T, data []byte, form any, identifying ...string)
 	name := reflect.TypeFor[T]().Name()
 	return &Error{
 		Op: "decode " + name, Found: failure.Clip(err.Error(), 200), Err: failure.Mark(ErrInvalidArgument, err),
-		Remedy: "if a struct embeds the " + name + ", use a named field instead, so that the struct's other fields are decoded too",
+		Remedy: "if a struct embeds the " + name + ", use a named field of type *" + name + " instead, so that the struct's other fields are decoded too",
 	}
 }
 

@@ -100,7 +100,7 @@ func (a *App) howToResume(code int) (why, remedy string) {
 	if code == exit.TimedOut {
 		why = fmt.Sprintf("Timed out after %s.", a.timeout)
 		if a.timeLeft {
-			why = fmt.Sprintf("Timed out early, because a cloud asks to wait until after the timeout of %s.", a.timeout)
+			why = fmt.Sprintf("Timed out early, because a cloud asks to wait until after the timeout of %s. Wait for the pause to end, or raise --timeout.", a.timeout)
 		}
 	}
 	switch {
