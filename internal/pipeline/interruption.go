@@ -45,6 +45,12 @@ func Ended(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// EndsWithin reports whether the context's deadline is at most d away.
+func EndsWithin(ctx context.Context, d time.Duration) bool {
+	deadline, ok := ctx.Deadline()
+	return ok && time.Until(deadline) <= d
+}
+
 // timeOut records that the deadline of ctx has ended a request, and returns err as a timeout.
 func timeOut(ctx context.Context, err error) error {
 	deadline, _ := ctx.Deadline()

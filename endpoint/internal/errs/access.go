@@ -3,8 +3,6 @@ package errs
 import (
 	"errors"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
@@ -16,10 +14,7 @@ func UnknownSubscription(err error) bool {
 }
 
 // NoRole reports whether Azure denied a request because no role of the credential allows it.
-func NoRole(err error) bool {
-	var response *azcore.ResponseError
-	return errors.As(err, &response) && response.ErrorCode == "AuthorizationFailed"
-}
+func NoRole(err error) bool { return failure.CloudCode(err) == "AuthorizationFailed" }
 
 // KeyDenied reports whether TiDB Cloud denied a request with its code for a project that the API key may not
 // change (documented). No source shows what another 403 means.

@@ -20,7 +20,7 @@ func (r request) confirm(ctx context.Context, s *remote.Service, v *verification
 		doubt.Add(v.contradiction(), v.began)
 		v.confirmed = v.failedCheck().Confirmed(timing, v.began.Sub(doubt.Since))
 		pause, again := timing.NextRecheck(began.Sub(start), time.Since(start))
-		if !again || endsWithin(ctx, pause+time.Since(began)) {
+		if !again || pipeline.EndsWithin(ctx, pause+time.Since(began)) {
 			break
 		}
 		next := v
@@ -37,12 +37,6 @@ func (r request) confirm(ctx context.Context, s *remote.Service, v *verification
 		}
 	}
 	return v, nil
-}
-
-// endsWithin reports whether the context's deadline is at most d away.
-func endsWithin(ctx context.Context, d time.Duration) bool {
-	deadline, ok := ctx.Deadline()
-	return ok && time.Until(deadline) <= d
 }
 
 // contradiction describes why the failed checks may be the result of a stale read. It returns "" if there are

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -56,11 +55,11 @@ func (r *Run) checkProfileGroup(ctx context.Context, specs []endpoint.Spec) erro
 	var duplicates []string
 	unchecked := groups{}
 	for k, original := range inventory.Read(ctx, r.client.Azure(), originals, inventory.WithoutAddresses) {
-		if groupNotFound(original.Err) { // the group contains the subnet, so it should exist
+		if failure.CloudCode(original.Err) == "ResourceGroupNotFound" { // the group contains the subnet, so it should exist
 			original.Instance, original.Err = inventory.Get(ctx, r.client.Azure(), originals[k])
 		}
 		switch spec, group := specs[moved[k]], originals[k].ResourceGroupName; {
-		case groupNotFound(original.Err), errors.Is(original.Err, endpoint.ErrPermission):
+		case failure.CloudCode(original.Err) == "ResourceGroupNotFound", errors.Is(original.Err, endpoint.ErrPermission):
 			unchecked.add(group, spec)
 		case errors.Is(original.Err, endpoint.ErrNotFound):
 		case original.Err != nil:
@@ -77,11 +76,6 @@ func (r *Run) checkProfileGroup(ctx context.Context, specs []endpoint.Spec) erro
 	r.warnOf(duplicates, "the subnet's resource group already has an endpoint with this name and subnet"+risk)
 	r.warnOfEach(unchecked, "could not check whether the fleet already owns such an endpoint in the subnet's resource group %s, because Azure denied the read or did not find the group"+risk)
 	return problems.Rejection()
-}
-
-func groupNotFound(err error) bool {
-	var response *azcore.ResponseError
-	return errors.As(err, &response) && response.ErrorCode == "ResourceGroupNotFound"
 }
 
 // warnOfDefaults warns if the profile's resource group does not apply to an entry, or if a default has

@@ -7,6 +7,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // These rates are what TiDB Cloud's limit of 100 requests per minute allows, including the shared reads.
@@ -34,7 +35,7 @@ func (r *Run) estimate() (minutes, changes int) {
 // CheckTimeout returns warnings if the context's deadline is too close for the run to finish, or to delete safely.
 func (r *Run) CheckTimeout(ctx context.Context) (warnings []Warning) {
 	minutes, changes := r.estimate()
-	if minutes > 0 && endsWithin(ctx, clientext.Clock(r.client).Real(time.Duration(minutes)*time.Minute)) {
+	if minutes > 0 && pipeline.EndsWithin(ctx, clientext.Clock(r.client).Real(time.Duration(minutes)*time.Minute)) {
 		const slow = "creating or deleting %s usually takes about %s, which is more than {the context's timeout} leaves; allow %d minutes, or apply the file again to resume after the timeout"
 		warnings = append(warnings, Warning{Text: failure.Advicef(slow, problem.Counted(changes, "endpoint"), problem.Counted(minutes, "minute"), withMargin(minutes))})
 	}

@@ -29,12 +29,7 @@ func (r *Run) waitForCurrentReads(ctx context.Context, progress Progress) {
 func (r *Run) staleReadWait(ctx context.Context) (wait time.Duration, fits bool) {
 	span := r.client.ConfirmAfter()
 	wait = span - time.Since(r.started)
-	return wait, wait <= 0 || !endsWithin(ctx, wait+span)
-}
-
-func endsWithin(ctx context.Context, d time.Duration) bool {
-	deadline, ok := ctx.Deadline()
-	return ok && time.Until(deadline) < d
+	return wait, wait <= 0 || !pipeline.EndsWithin(ctx, wait+span)
 }
 
 // recheck fails the entries that are no longer connected, and reports whether there are none. Connecting
@@ -76,7 +71,7 @@ func (r *Run) checkPromptly(ctx context.Context, progress Progress, specs []endp
 		if len(broken) > 0 || took <= limit || ctx.Err() != nil {
 			return broken
 		}
-		if pass == maxPasses || endsWithin(ctx, took+r.client.ConfirmAfter()) {
+		if pass == maxPasses || pipeline.EndsWithin(ctx, took+r.client.ConfirmAfter()) {
 			r.warnf("the last check of the listed endpoints took %s, so pruning may have missed an endpoint that broke in that time; to check the endpoints, use {NewPlan}", took.Round(time.Second))
 			checkTargets()
 			return nil
