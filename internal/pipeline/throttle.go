@@ -27,8 +27,8 @@ const routinePause = time.Second
 // If a later deadline would have covered the pause, the error is also a timeout. See [Ended].
 var ErrCannotWait = errors.New("cannot wait")
 
-// ThrottlePolicy handles a 429 response, which means that the request was not executed. It is the only
-// policy that waits for a Retry-After, because azcore's retry policy gives up if a pause exceeds a minute.
+// ThrottlePolicy handles a 429 response, which means that the request was not executed. It waits in place of
+// azcore's retry policy, which gives up if a pause exceeds a minute.
 //
 // The [Call] decides who waits:
 //
@@ -36,8 +36,9 @@ var ErrCannotWait = errors.New("cannot wait")
 //     to a minute. The caller's MaxRetries and MaxRetryDelay apply.
 //   - With YieldPauses, the 429 is returned at once, and the blocking call waits. Connect and Disconnect send each
 //     PUT and DELETE to Azure this way, because the decision to send it may be out of date after a pause. The
-//     run sleeps for the pause, at most [MaxWait], then reads both clouds and decides again. ConnectAll yields
-//     every request, so that a throttled subscription does not occupy its workers.
+//     run sleeps for the pause, at most [MaxWait], or for its own backoff if that is longer. It then reads both
+//     clouds and decides again. It gives up once six attempts have failed and ConfirmAfter has passed.
+//     ConnectAll yields every request, so that a throttled subscription does not occupy its workers.
 //   - With Once alone, the 429 is returned at once. Reconcile and StepFleet pass the pause on to their caller.
 //
 // A blocking call fails at once with [ErrCannotWait] if the pause ends after its deadline, or if an ordinary
