@@ -63,7 +63,7 @@ linters:
       - '^internal/architecture/(documented_test|purity_test)\.go$'
       - '^internal/failure/(error|error_test|sentinel)\.go$'
       - '^internal/pages/(pages|pages_test)\.go$'
-      - '^internal/pipeline/(doc|limited_body|once|refused|retry_after|retry_after_test|text|throttle|timeout|transport|transport_test)\.go$'
+      - '^internal/pipeline/(doc|limited_body|refused|retry_after|retry_after_test|text|throttle|timeout|transport|transport_test)\.go$'
       - '^internal/secret/(secret|secret_test)\.go$'
       - '^internal/sim/statefile/(lock_other|lock_unix|lock_windows|statefile)\.go$'
       - '^internal/temporaltest/(doc|server)\.go$'
