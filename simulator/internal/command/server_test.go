@@ -243,7 +243,7 @@ func TestCurl(t *testing.T) {
 		{"DELETE", cluster, "", "200"},
 	} {
 		args := append(curlFlags(env), "-w", "\n%{http_code}", "--digest",
-			"-u", env["TIDBCLOUD_PUBLIC_KEY"] + ":" + env["TIDBCLOUD_PRIVATE_KEY"], "-X", test.method)
+			"-u", env["TIDBCLOUD_PUBLIC_KEY"]+":"+env["TIDBCLOUD_PRIVATE_KEY"], "-X", test.method)
 		if test.body != "" {
 			args = append(args, "-H", "Content-Type: application/json", "-d", test.body)
 		}
