@@ -69,8 +69,8 @@ audit changes nothing.
 If you select clusters, only their endpoints are reported. An audit of all clusters also finds the
 endpoints of deleted clusters. With "-o name", only endpoints that are safe to delete are printed.
 
-Without --subscription, the audit covers your default subscription and every other subscription in
-which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.
+Without --subscription, the audit covers your default subscription and every readable subscription
+in which TiDB Cloud lists an endpoint. The exit code is 3 if there are findings.
 
 With --delete, the command lists what is safe to delete, prompts for confirmation and deletes it. In
 scripts, pass --yes. By default, it deletes only orphaned registrations and dead endpoints, because

@@ -30,10 +30,10 @@ func Status(a *base.App) *cobra.Command {
 Without ENDPOINT, the command lists the endpoints of the cluster's node group, like the Networking
 page of the TiDB Cloud console. The --subscription and --resource-group flags filter the list.
 
-An endpoint is shown as Active only if it works. Both clouds must report it as connected, and its
-registered IP address must match its actual IP address. The cluster must not be paused. In JSON and
-YAML output, "state" is the result of these checks, and "reason" explains any state other than
-Active. The "status" field is the value that TiDB Cloud reports.
+An endpoint is shown as Active only if both clouds report it as connected and the cluster is not
+paused. Its registered and actual IP addresses must match, if both are known. In JSON and YAML
+output, "state" is the result of these checks, and "reason" explains any state other than Active.
+The "status" field is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
 Active. The exit code is 1 if none of the endpoints can be read. With --no-azure, the state is also
