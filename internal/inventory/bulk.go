@@ -6,7 +6,10 @@ import (
 	"errors"
 	"maps"
 	"math"
+	"net/http"
 	"slices"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -174,13 +177,14 @@ type Result struct {
 func Read(ctx context.Context, azure Azure, ids []privatelink.PrivateEndpointID, detail Detail) []Result {
 	b := NewBulk(azure, ids, detail)
 	results := make([]Result, len(ids))
-	Each(ids, func(i int) { results[i].Instance, results[i].Err = b.read(ctx, ids[i]) })
+	Each(ctx, ids, func(ctx context.Context, i int) { results[i].Instance, results[i].Err = b.read(ctx, ids[i]) })
 	return results
 }
 
 // Each calls read concurrently with the index of each endpoint. Every subscription has a separate limit on
-// concurrent calls, so that a throttled subscription does not delay the others.
-func Each(ids []privatelink.PrivateEndpointID, read func(i int)) {
+// concurrent calls, so that a throttled subscription does not delay the others. Each call's context
+// captures its own responses, because the caller's variable for them must not be written concurrently.
+func Each(ctx context.Context, ids []privatelink.PrivateEndpointID, read func(ctx context.Context, i int)) {
 	bySubscription := map[string][]int{}
 	for i, id := range ids {
 		subscription := ScopeOf(id).SubscriptionID
@@ -188,7 +192,7 @@ func Each(ids []privatelink.PrivateEndpointID, read func(i int)) {
 	}
 	indexes := slices.Collect(maps.Values(bySubscription))
 	bulk.Each(len(indexes), 0, func(s int) {
-		bulk.Each(len(indexes[s]), 0, func(k int) { read(indexes[s][k]) })
+		bulk.Each(len(indexes[s]), 0, func(k int) { read(policy.WithCaptureResponse(ctx, new(*http.Response)), indexes[s][k]) })
 	})
 }
 
