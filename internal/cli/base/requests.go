@@ -30,9 +30,8 @@ type observer struct{ app *App }
 // Do implements [policy.Policy].
 func (o observer) Do(req *policy.Request) (*http.Response, error) {
 	a, raw, start := o.app, req.Raw(), time.Now()
-	reads := raw.Method == http.MethodGet || raw.URL.Query().Has("validateOnly")
-	if !reads && progress.CloudOf(raw) != "" {
-		a.guard.beginChange()
+	if raw.Method != http.MethodGet && progress.CloudOf(raw) != "" {
+		a.guard.beginChange(raw.URL.Query().Has("validateOnly"))
 	}
 	if progress.CloudOf(raw) == progress.CloudTiDB {
 		a.TiDBRequests.Add(1)
