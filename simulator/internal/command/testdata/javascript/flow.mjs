@@ -3,11 +3,15 @@
 // and prints it; "flow.mjs accepted" goes on from there. Where the server is, and
 // the credentials, come from the environment.
 import assert from "node:assert/strict";
-import { NetworkManagementClient } from "@azure/arm-network";
-import { PrivateDnsManagementClient } from "@azure/arm-privatedns";
-import { ResourceManagementClient } from "@azure/arm-resources";
-import { StorageManagementClient } from "@azure/arm-storage";
-import { ClientSecretCredential } from "@azure/identity";
+import { createRequire } from "node:module";
+
+// An import opens all of the SDK's files at once, which exceeds a limit of 256 open files.
+const require = createRequire(import.meta.url);
+const { NetworkManagementClient } = require("@azure/arm-network");
+const { PrivateDnsManagementClient } = require("@azure/arm-privatedns");
+const { ResourceManagementClient } = require("@azure/arm-resources");
+const { StorageManagementClient } = require("@azure/arm-storage");
+const { ClientSecretCredential } = require("@azure/identity");
 
 const { env } = process;
 const url = env.PRIVATELINKSIM_URL;
