@@ -52,6 +52,22 @@ cli:
       - status orders
       - verify waiting
 
+  - name: accept and reject
+    scenario: *healthy
+    formats: [json, tsv]
+    commands:
+      - accept missing
+      - accept waiting
+      - accept waiting --dry-run
+      - accept waiting --no-azure
+      - accept waiting --no-azure --ip 10.0.1.4
+      - reject orders --yes
+      - reject waiting --dry-run
+      - reject waiting --no-azure --yes
+      - reject waiting --yes
+      - status --no-azure
+      - verify waiting --no-azure --ip 10.0.1.4
+
   - name: options
     scenario: *healthy
     commands:
