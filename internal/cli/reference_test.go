@@ -15,7 +15,8 @@ import (
 const referenceIntroduction = "# CLI reference\n\n" +
 	"<!-- Generated from the help of the commands. To update: go test ./internal/cli -run TestReference -update -->\n\n" +
 	"This page lists every command and flag of `tidbprivatelink`. In the examples, `prod` is the name of your TiDB Cloud cluster, " +
-	"`$SUBNET_ID` is the resource ID of your Azure subnet, and `$SUBSCRIPTION_ID` is the ID of your Azure subscription.\n"
+	"`$SUBNET_ID` is the resource ID of your Azure subnet, and `$SUBSCRIPTION_ID` is the ID of your Azure subscription. " +
+	"`ENDPOINT` is a [name or resource ID](#the-endpoint-argument). Each command's `--help` also has examples for the simulator.\n"
 
 // TestReference checks that docs/reference/cli-reference.md matches the help. With -update it writes the page.
 func TestReference(t *testing.T) {
@@ -23,10 +24,15 @@ func TestReference(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(referenceIntroduction)
 	all := commands()
-	connect := helpOf(all[slices.IndexFunc(all, func(c *cobra.Command) bool { return c.Name() == "connect" })])
+	sharing := map[string]helpPage{}
+	for _, c := range all {
+		if slices.Contains(flagSources, c.Name()) {
+			sharing[c.Name()] = helpOf(c)
+		}
+	}
 	for _, c := range all {
 		if !builtIn(c) || c.Name() == "completion" {
-			writeReference(t, &b, c, connect)
+			writeReference(t, &b, c, sharing)
 		}
 	}
 	golden(t, filepath.Join("..", "..", "..", "docs", "reference", "cli-reference.md"), b.String())
@@ -58,11 +64,21 @@ func TestJSONReference(t *testing.T) {
 	}
 }
 
-// writeReference writes the section of one command. It does not repeat the flags in the help of connect.
-func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, connect helpPage) {
+// flagSources are the commands whose flags other sections refer to, in order of preference.
+var flagSources = []string{"connect", "accept"}
+
+// simulatedExample matches an example that runs on the simulator, with its comment.
+var simulatedExample = regexp.MustCompile(`(?m)^(#.*\n)?tidbprivatelink .*--simulator.*\n?`)
+
+// writeReference writes the section of one command. It does not repeat the flags of flagSources,
+// or the examples for the simulator.
+func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, sharing map[string]helpPage) {
 	t.Helper()
 	page := helpOf(c)
-	fmt.Fprintf(b, "\n## %s\n\n%s\n\n```text\n%s\n```\n\nExamples:\n\n```shell\n%s\n```\n", c.CommandPath(), markdown(page.summary), page.usage, unindented(page.examples))
+	fmt.Fprintf(b, "\n## %s\n\n%s\n\n```text\n%s\n```\n", c.CommandPath(), markdown(page.summary), page.usage)
+	if examples := strings.TrimSpace(simulatedExample.ReplaceAllString(unindented(page.examples), "")); examples != page.usage {
+		fmt.Fprintf(b, "\n```shell\n%s\n```\n", examples)
+	}
 	writeMarkdownTable(b, page.commands, func(command string) string {
 		if builtIn(c) {
 			return "`" + command + "`"
@@ -75,9 +91,6 @@ func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, connect 
 		} else if paragraph != "" {
 			fmt.Fprintf(b, "\n%s\n", markdown(paragraph))
 		}
-	}
-	if strings.Contains(c.Use, "ENDPOINT") {
-		b.WriteString("\n`ENDPOINT` is a [name or resource ID](#the-endpoint-argument).\n")
 	}
 	if !c.HasParent() {
 		fmt.Fprintf(b, "\n### The ENDPOINT argument\n\n%s\n", markdown(endpointHelp))
@@ -93,14 +106,18 @@ func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, connect 
 		if !c.HasParent() || table.column != "Flag" {
 			fmt.Fprintf(b, "\n### %s\n", table.title)
 		}
-		var shared []string
-		if c.Name() != "connect" {
-			table.rows, shared = withoutRowsOf(connect, table.rows)
+		var references strings.Builder
+		for _, source := range flagSources {
+			if c.Name() == source {
+				break
+			}
+			var shared []string
+			if table.rows, shared = withoutRowsOf(sharing[source], table.rows); len(shared) > 0 {
+				fmt.Fprintf(&references, "\nFlags shared with [`%s`](#tidbprivatelink-%[1]s): %s\n", source, strings.Join(shared, ", "))
+			}
 		}
 		writeMarkdownTable(b, table, func(term string) string { return "`" + strings.TrimSpace(term) + "`" })
-		if len(shared) > 0 {
-			fmt.Fprintf(b, "\nFlags shared with [`connect`](#tidbprivatelink-connect): %s\n", strings.Join(shared, ", "))
-		}
+		b.WriteString(references.String())
 	}
 }
 

@@ -57,8 +57,8 @@ func TestCoverage(t *testing.T) {
 	}
 }
 
-// tidbRow matches the row of a TiDB Cloud operation in docs/reference/coverage.md.
-var tidbRow = regexp.MustCompile("(?m)^\\| ([A-Z]+) `(/v1beta1/[^`]+)` \\| (\\S+) \\|")
+// tidbRow matches the table row or list item of a TiDB Cloud operation in docs/reference/coverage.md.
+var tidbRow = regexp.MustCompile("(?m)^[|-] ([A-Z]+) `(/v1beta1/[^`]+)` (?:\\| |\\()([\\w.]+)")
 
 // listedOperations returns the TiDB Cloud operations that docs/reference/coverage.md already lists, so that
 // the page can be checked and regenerated without the OpenAPI files.

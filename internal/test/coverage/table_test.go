@@ -1,7 +1,9 @@
 package coverage
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -16,11 +18,7 @@ The simulator implements %d of the %d operations on this page. Of those, %d have
 const tableIntroduction = `
 This page lists the management operations of each [simulated resource type](simulator.md#simulated-resources). It does not include data operations, such as reading a blob. The Azure operations come from the Azure SDK for Go (armnetwork v12, armprivatedns, armstorage, armresources and armsubscriptions). The TiDB Cloud operations come from its OpenAPI specification.
 
-| State | Meaning |
-| --- | --- |
-| compared | Simulated and checked against recorded traffic. The status codes match, and the response bodies were compared field by field. |
-| documented | Simulated according to the API specification and documentation. |
-| 501 | Not simulated. The response is 501 and suggests the closest simulated route. |
+The tables list the simulated operations. They follow the API specification and documentation, and work in the API versions above each table and in their compared versions. In a compared version, the status codes match recorded traffic, and the response bodies were compared field by field. An operation that is not simulated returns 501 and suggests the closest simulated route.
 
 If each API version is counted separately, %d of %d operations are simulated and %d have been compared. These totals count an operation in every API version of its resource type, because the specifications do not show when it was added.
 
@@ -36,10 +34,7 @@ func table(sections []*section, left []string) string {
 		c.add(s)
 		total.add(s)
 		fmt.Fprintf(&summary, "| [%s](#%s) | %d | %d | %d |\n", s.title, anchor(s.title), c.operations, c.simulated, c.compared)
-		fmt.Fprintf(&details, "\n## %s\n\n| Request | Operation | State | API versions (count, range) | Compared versions |\n| --- | --- | --- | --- | --- |\n", s.title)
-		for _, r := range s.rows {
-			fmt.Fprintf(&details, "| %s `%s` | %s | %s | %s | %s |\n", r.method, shorten(r.path), r.name, r.state(), r.span(), strings.Join(r.compared, ", "))
-		}
+		s.write(&details)
 	}
 	var out strings.Builder
 	fmt.Fprintf(&out, tableHead, total.simulated, total.operations, total.compared)
@@ -61,28 +56,55 @@ func anchor(heading string) string {
 	return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(heading))
 }
 
-func (r *row) state() string {
-	switch {
-	case len(r.simulated) == 0:
-		return "501"
-	case len(r.compared) > 0:
-		return "compared"
+// write writes the section's API versions, its simulated operations and then the others.
+func (s *section) write(b *strings.Builder) {
+	var simulated, missing strings.Builder
+	for _, r := range s.rows {
+		if len(r.simulated) == 0 {
+			fmt.Fprintf(&missing, "- %s `%s` (%s)\n", r.method, shorten(r.path), r.name)
+		} else {
+			fmt.Fprintf(&simulated, "| %s `%s` | %s | %s |\n", r.method, shorten(r.path), r.name, strings.Join(r.compared, ", "))
+		}
 	}
-	return "documented"
+	fmt.Fprintf(b, "\n## %s\n\n%s\n| Request | Operation | Compared versions |\n| --- | --- | --- |\n%s", s.title, s.apiVersions(), simulated.String())
+	if missing.Len() > 0 {
+		fmt.Fprintf(b, "\n### Not simulated: %s\n\n%s", s.title, missing.String())
+	}
 }
 
-// span returns the api-versions in which the operation is simulated, for the table.
-func (r *row) span() string {
-	switch n := len(r.simulated); {
-	case n == 0:
-		return ""
-	case r.version == "":
-		return "v1beta1"
-	case n == 1:
-		return r.simulated[0]
-	default:
-		return fmt.Sprintf("%d, %s to %s", n, r.simulated[0], r.simulated[n-1])
+// apiVersions describes, for each resource type, the api-versions that all its simulated operations share.
+func (s *section) apiVersions() string {
+	var types []string
+	shared := map[string][]string{}
+	for _, r := range s.rows {
+		if len(r.simulated) == 0 {
+			continue
+		}
+		name := typeOf(r.path)
+		if strings.HasPrefix(name, "{") { // an operation of any provider has no type
+			name = ""
+		}
+		if _, ok := shared[name]; !ok {
+			types, shared[name] = append(types, name), slices.Clone(r.simulated)
+		}
+		shared[name] = slices.DeleteFunc(shared[name], func(version string) bool { return !slices.Contains(r.simulated, version) })
 	}
+	if !slices.ContainsFunc(types, func(name string) bool { return !slices.Equal(shared[name], shared[types[0]]) }) {
+		return "API versions: " + span(shared[types[0]]) + "\n"
+	}
+	var list strings.Builder
+	for _, name := range types {
+		fmt.Fprintf(&list, "- `%s`: %s\n", name, span(shared[name]))
+	}
+	return "API versions:\n\n" + list.String()
+}
+
+// span returns the range and the number of sorted api-versions.
+func span(versions []string) string {
+	if n := len(versions); n > 1 {
+		return fmt.Sprintf("%s to %s (%d)", versions[0], versions[n-1], n)
+	}
+	return cmp.Or(versions[0], "v1beta1") // TiDB Cloud's requests have no api-version
 }
 
 // count counts operations, and pairs of an operation and an api-version.
@@ -97,12 +119,11 @@ func (c *count) add(s *section) {
 		c.pairs += r.versions
 		c.simulatedPairs += len(r.simulated)
 		c.comparedPairs += len(r.compared)
-		switch r.state() {
-		case "compared":
+		if len(r.simulated) > 0 {
 			c.simulated++
+		}
+		if len(r.compared) > 0 {
 			c.compared++
-		case "documented":
-			c.simulated++
 		}
 	}
 }
