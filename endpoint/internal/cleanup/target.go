@@ -84,40 +84,22 @@ func (t *target) checkHost(ctx context.Context, hosts *audit.HostCheck) error {
 }
 
 func (t *target) goal() decide.Goal {
-	goal := decide.CleaningUp()
-	if t.Marks(failure.OriginAzure) {
-		goal = decide.Disconnecting()
-	}
-	goal.Rules = t.next
-	goal.Audited = true
-	return goal
+	marks := decide.Marks{Azure: t.Marks(failure.OriginAzure), TiDBCloud: t.Marks(failure.OriginTiDBCloud), Alias: t.connectsByAlias()}
+	return decide.DeletingFinding(marks).Guarded(t.requireUnchanged)
 }
 
-// next returns the next action of a removal that is limited to what the finding describes.
-func (t *target) next(spec model.Spec, now decide.Situation) (model.Action, error) {
-	marked := now
-	if !t.Marks(failure.OriginTiDBCloud) || now.Endpoint.Connection.Status.Acceptable() {
-		marked.Endpoint.Connection = model.Connection{} // a DISCOVERED entry disappears with its endpoint
-	}
-	rules := decide.Unregistering().Rules
-	inAzure := t.Marks(failure.OriginAzure) && now.Verdict(spec).Exists
-	if inAzure {
-		rules = decide.Disconnecting().Rules
-	}
-	action, err := rules(spec, marked)
-	if inAzure && action == model.ActionUnregister && t.connectsByAlias() {
-		action = model.ActionDeleteEndpoint // after an interruption, only the registration could prove whose endpoint it is
-	}
+// requireUnchanged stops a deletion unless the clouds still show what the finding describes.
+func (t *target) requireUnchanged(_ model.Spec, now decide.Situation, action model.Action, err error) error {
 	if err == nil && !action.Changes() {
-		return action, nil
+		return nil
 	}
 	if change := t.Change(now.Service, now.Endpoint); change != "" {
-		return model.ActionNone, t.skip("it has changed since the audit: " + change)
+		return t.skip("it has changed since the audit: " + change)
 	}
 	if !t.clusterKnown() && now.Elsewhere.ID != "" {
-		return model.ActionNone, t.skip("it is registered with " + now.Elsewhere.NodeGroup.String())
+		return t.skip("it is registered with " + now.Elsewhere.NodeGroup.String())
 	}
-	return action, err
+	return nil
 }
 
 func (t *target) skip(reason string) error {

@@ -47,7 +47,7 @@ func (o Observation) clusterMissing() bool { return o.ServiceGone || o.NodeGroup
 // LacksPrerequisite reports whether the run is about to reject a spec that refers to a missing resource,
 // before anything has started. What an earlier read has shown is no typo, so it does not count.
 func (g Goal) LacksPrerequisite(now Situation) bool {
-	return g.Preflight && now.NotFound != nil && now.untouched() && !now.SubnetShown
+	return g.Creates() && now.NotFound != nil && now.untouched() && !now.SubnetShown
 }
 
 // recentlyChanged reports whether this run, or a call just before it, may have changed the endpoint.
@@ -58,12 +58,12 @@ func (s Situation) recentlyChanged() bool {
 // incomplete reports whether the read lacks something that a cloud may not show yet, or is about to change.
 func (g Goal) incomplete(now Situation) bool {
 	e := now.Endpoint
-	needsAddress := g.Keeps || now.ComparesAddress
+	needsAddress := g.Keeps() || now.ComparesAddress
 	switch {
 	case now.NotFound != nil, !now.Service.Ready(), e.Connection.Status == model.StatusDeleting:
 		return true
 	case !now.inAzure():
-		return now.Shown || e.Connection.Status != "" || !g.creates
+		return now.Shown || e.Connection.Status != "" || !g.Creates()
 	case needsAddress && e.PrivateIPAddress == "":
 		return true
 	}

@@ -43,8 +43,7 @@ func TestCleaningUp(t *testing.T) {
 
 func TestNeedsPreflight(t *testing.T) {
 	t.Parallel()
-	postponed := Connecting()
-	postponed.Postponed = func(Situation) bool { return true }
+	postponed := Connecting().PostponedWhile(func(Situation) bool { return true })
 	for name, test := range map[string]struct {
 		goal  Goal
 		given change

@@ -9,7 +9,7 @@ import (
 // Set retired if the client has just tried to delete the registration that the read shows.
 func (s *State) ObserveDeletions(g Goal, now Situation, retired bool) {
 	e := now.Endpoint
-	replacing := g.Keeps && s.Replacing
+	replacing := g.Keeps() && s.Replacing
 	if replacing && s.foundSuccessor(e, retired) {
 		// Deleting it would be another replacement.
 		s.Changes = Changes{Replaced: s.Replaced}

@@ -23,7 +23,7 @@ type PairingEvidence struct {
 // therefore whether a replacement may delete it.
 func (g Goal) NextPairing(current model.Pairing, read PairingEvidence) (_ model.Pairing, learned bool) {
 	e := read.Endpoint
-	failedAlone := g.Keeps && e.OnlyRegistered() && e.Connection.Status == model.StatusFailed
+	failedAlone := g.Keeps() && e.OnlyRegistered() && e.Connection.Status == model.StatusFailed
 	switch {
 	case e.Connection.ID == "":
 		return current, false

@@ -33,7 +33,7 @@ func (g Goal) Confirmation(spec model.Spec, t Timing, now Observation) (span tim
 
 // canFailFast reports whether an error rests only on what the clouds show, and the run has nothing to finish.
 func (p proposal) canFailFast() bool {
-	if !p.Blocking || p.goal.EndpointNeverSeen {
+	if !p.Blocking || p.goal.EndpointNeverSeen() {
 		return false
 	}
 	return !p.recentlyChanged() && !p.goal.incomplete(p.Situation)
@@ -42,10 +42,10 @@ func (p proposal) canFailFast() bool {
 // plainRemoval reports whether one blocking call removes an endpoint that the caller knows, with an API key
 // that can see the cluster and change its registrations. Only such a removal shortens a confirmation.
 func (p proposal) plainRemoval() bool {
-	if p.goal.EndpointNeverSeen || p.clusterMissing() || p.ReadOnly {
+	if p.goal.EndpointNeverSeen() || p.clusterMissing() || p.ReadOnly {
 		return false
 	}
-	return p.goal.Removes && p.Blocking
+	return p.goal.Removes() && p.Blocking
 }
 
 // claimsEndpoint reports whether the decision treats the private endpoint as the caller's.
@@ -68,22 +68,22 @@ func (p proposal) awaitsHost() bool {
 	}
 	wasIdle := p.Action == "" || p.Action == model.ActionNone
 	periodic := wasIdle && !p.Blocking
-	return p.goal.needsHost && !p.goal.Plans && !periodic
+	return p.goal.needsHost() && !p.goal.Plans() && !periodic
 }
 
 // awaitsAddress reports whether CreateEndpoint has reached its goal except for the IP address.
 func (p proposal) awaitsAddress() bool {
-	return p.goal.ConfirmsAdoption && p.action == model.ActionNone && p.Endpoint.PrivateIPAddress == "" && !p.AddressDenied
+	return p.goal.confirmsAdoption() && p.action == model.ActionNone && p.Endpoint.PrivateIPAddress == "" && !p.AddressDenied
 }
 
 // adoptsBroken reports whether CreateEndpoint would return a broken endpoint that it has not created.
 func (p proposal) adoptsBroken() bool {
-	return p.goal.ConfirmsAdoption && p.action == model.ActionNone && !p.Begun.Create && p.Defect() != model.DefectNone
+	return p.goal.confirmsAdoption() && p.action == model.ActionNone && !p.Begun.Create && p.Defect() != model.DefectNone
 }
 
 // deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.
 func (p proposal) deletedEverything() bool {
-	azureDone := p.Begun.Remove || p.goal.RegistrationOnly
+	azureDone := p.Begun.Remove || p.goal.RegistrationOnly()
 	return azureDone && p.Begun.Unregister && !p.DeletionInDoubt
 }
 

@@ -53,13 +53,13 @@ var waitRules = []waitRule{
 	},
 	{
 		name:   "endpoint-never-seen",
-		when:   func(p proposal) bool { return p.goal.EndpointNeverSeen && p.claimsEndpoint() },
+		when:   func(p proposal) bool { return p.goal.EndpointNeverSeen() && p.claimsEndpoint() },
 		wait:   fullWait,
 		reason: "The caller has seen only a registration, so the private endpoint may be somebody else's.",
 	},
 	{
 		name:   "audited",
-		when:   func(p proposal) bool { return p.goal.Audited && p.action.Changes() && p.Begun == ActionSet{} },
+		when:   func(p proposal) bool { return p.goal.basis == byAudit && p.action.Changes() && p.Begun == ActionSet{} },
 		wait:   fullWait,
 		reason: "Stale reads may hide that somebody has accepted or re-created the endpoint since the audit.",
 	},
@@ -144,7 +144,7 @@ var waitRules = []waitRule{
 	{
 		name:   "delete-to-replace",
 		action: model.ActionDeleteEndpoint,
-		when:   func(p proposal) bool { return p.goal.Keeps },
+		when:   func(p proposal) bool { return p.goal.Keeps() },
 		wait:   fullWait,
 		reason: "The caller wants a connection, and stale reads may show a working endpoint as broken.",
 	},
@@ -228,7 +228,7 @@ var waitRules = []waitRule{
 	},
 	{
 		name:   "just-deleted",
-		when:   func(p proposal) bool { return p.goal.Keeps && p.Retired() && p.treatsAsWorking() },
+		when:   func(p proposal) bool { return p.goal.Keeps() && p.Retired() && p.treatsAsWorking() },
 		wait:   fullWait,
 		reason: "The endpoint seems to work, but the client has just tried to delete it.",
 	},
@@ -237,14 +237,14 @@ var waitRules = []waitRule{
 	{
 		name:   "removed-by-run",
 		action: model.ActionNone,
-		when:   func(p proposal) bool { return p.goal.Removes && p.deletedEverything() },
+		when:   func(p proposal) bool { return p.goal.Removes() && p.deletedEverything() },
 		wait:   noWait,
 		reason: "The run has itself deleted everything that it must remove.",
 	},
 	{
 		name:   "removed-leftover",
 		action: model.ActionNone,
-		when:   func(p proposal) bool { return p.goal.Removes && p.deletedLeftover() },
+		when:   func(p proposal) bool { return p.goal.Removes() && p.deletedLeftover() },
 		wait:   noWait,
 		reason: "The confirmation before the registration was deleted has also shown that the private endpoint is gone.",
 	},
@@ -258,7 +258,7 @@ var waitRules = []waitRule{
 	{
 		name:   "removal",
 		action: model.ActionNone,
-		when:   func(p proposal) bool { return p.goal.Removes },
+		when:   func(p proposal) bool { return p.goal.Removes() },
 		wait:   fullWait,
 		reason: "Stale reads may hide what the run did not delete, or a deletion that failed.",
 	},

@@ -36,7 +36,7 @@ var waitCases = map[string]map[string]struct {
 		"just accepted":                       {goal: Connecting(), given: all(failed, justAccepted), failFast: true},
 		"just deleted":                        {goal: Connecting(), given: all(failed, justDeleted), failFast: true},
 		"saved run":                           {goal: Connecting(), given: all(failed, saved), failFast: true},
-		"never seen":                          {goal: neverSeen(Accepting()), given: failed, failFast: true},
+		"never seen":                          {goal: Accepting().ByRegistration(), given: failed, failFast: true},
 		"cluster missing":                     {goal: Connecting(), given: mistyped, failFast: true},
 		"cluster missing after the creation":  {goal: Connecting(), given: all(nowhere, mistyped, began(create))},
 		"cluster missing, only registered":    {goal: Connecting(), given: all(goneInAzure, mistyped)},
@@ -72,9 +72,9 @@ var waitCases = map[string]map[string]struct {
 		"deletion failed": {goal: Disconnecting(), given: all(provisioning("Failed"), began(remove))},
 	},
 	"endpoint-never-seen 2m0s": {
-		"delete": {goal: neverSeen(Disconnecting()), given: all()},
-		"accept": {goal: neverSeen(Accepting()), given: unregistered},
-		"report": {goal: neverSeen(Awaiting()), given: all()},
+		"delete": {goal: Disconnecting().ByRegistration(), given: all()},
+		"accept": {goal: Accepting().ByRegistration(), given: unregistered},
+		"report": {goal: Awaiting().ByRegistration(), given: all()},
 	},
 	"audited 2m0s": {
 		"delete":     {goal: audited(Disconnecting()), given: unregistered},
@@ -115,7 +115,7 @@ var waitCases = map[string]map[string]struct {
 		"another registration after the deletion": {goal: Disconnecting(), given: all(began(remove), goneInAzure, newRegistration)},
 		"leftover":                                {goal: CleaningUp(), given: all(goneInAzure, recorded("3"))},
 		"saved run":                               {goal: Disconnecting(), given: all(rejected, saved)},
-		"never seen":                              {goal: neverSeen(Disconnecting()), given: rejected},
+		"never seen":                              {goal: Disconnecting().ByRegistration(), given: rejected},
 		"read-only key":                           {goal: Disconnecting(), given: all(rejected, readOnly)},
 		"service missing":                         {goal: Disconnecting(), given: all(rejected, serviceMissing)},
 		"alias":                                   {goal: Disconnecting(), given: all(rejected, byAlias)},
@@ -214,12 +214,7 @@ var waitCases = map[string]map[string]struct {
 }
 
 func audited(g Goal) Goal {
-	g.Audited = true
-	return g
-}
-
-func neverSeen(g Goal) Goal {
-	g.EndpointNeverSeen = true
+	g.basis = byAudit
 	return g
 }
 

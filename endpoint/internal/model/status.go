@@ -38,6 +38,9 @@ func (s Status) Registered() bool {
 	return s == StatusActive || s == StatusPending || s == StatusFailed
 }
 
+// Accepted reports whether the status is PENDING or ACTIVE, so that the connection works or is about to.
+func (s Status) Accepted() bool { return s == StatusPending || s == StatusActive }
+
 // rank orders the connections that TiDB Cloud lists for one endpoint, such as one that
 // is being deleted and a new one.
 func (s Status) rank() int {

@@ -143,7 +143,7 @@ func TestRestrictMarksAnEndpointThatWasNeverSeen(t *testing.T) {
 		"only the registration": {decide.Disconnecting(), "absent", true},
 		"Azure is left alone":   {decide.Unregistering(), "absent", false},
 	} {
-		if got := identityOf(test.seen).Restrict(test.goal).EndpointNeverSeen; got != test.want {
+		if got := identityOf(test.seen).Restrict(test.goal).EndpointNeverSeen(); got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}

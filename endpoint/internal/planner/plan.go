@@ -68,7 +68,7 @@ type dryRun struct {
 }
 
 func newDryRun(config runner.Config) dryRun {
-	config.Goal.Plans = true
+	config.Goal = config.Goal.DryRun()
 	return dryRun{Run: runner.New(config), client: config.Client.Client}
 }
 

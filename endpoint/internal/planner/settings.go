@@ -11,7 +11,7 @@ import (
 func (r dryRun) settingWarnings(plan Plan) (warnings []string) {
 	existing := r.Endpoint().Settings()
 	switch {
-	case r.Goal().Removes:
+	case r.Goal().Removes():
 	case !slices.Contains(plan.Actions, model.ActionCreateEndpoint):
 		for _, id := range model.Missing(r.Spec().ApplicationSecurityGroupIDs, existing.ApplicationSecurityGroupIDs) {
 			warnings = append(warnings, "the endpoint is not in application security group "+id+

@@ -57,7 +57,7 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 // registration. If the cluster is gone, so is the registration. A run that wants a
 // connection reads everything, since it needs the cluster.
 func (r *Run) rereadRegistration(ctx context.Context) error {
-	if r.goal.Keeps {
+	if r.goal.Keeps() {
 		return r.readAll(ctx)
 	}
 	if err := r.recheckConnection(ctx, true); err != nil {

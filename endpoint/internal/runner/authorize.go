@@ -19,7 +19,7 @@ func (r *Run) needsAuthorization() bool {
 		return false
 	}
 	e := r.endpoint.Snapshot()
-	unlisted := r.goal.Removes && e.ProvisioningState != "" && !r.state.Begun.Unregister && !r.state.ReadOnly // a stale list may omit its registration
+	unlisted := r.goal.Removes() && e.ProvisioningState != "" && !r.state.Begun.Unregister && !r.state.ReadOnly // a stale list may omit its registration
 	return r.state.RoleUnchecked || unlisted || !e.Connection.Status.Acceptable()
 }
 
@@ -35,7 +35,7 @@ func (r *Run) authorize(ctx context.Context) error {
 		}
 		return nil
 	}
-	if r.state.ReadOnly = errors.Is(refusal, failure.ErrPermission) && r.goal.Removes && e.Connection.Status.Acceptable(); r.state.ReadOnly {
+	if r.state.ReadOnly = errors.Is(refusal, failure.ErrPermission) && r.goal.Removes() && e.Connection.Status.Acceptable(); r.state.ReadOnly {
 		return nil
 	}
 	if errors.Is(refusal, failure.ErrPermission) || r.state.RoleUnchecked && errs.QuotaExceeded(refusal) {
@@ -45,7 +45,7 @@ func (r *Run) authorize(ctx context.Context) error {
 	if ctx.Err() == nil && !refusesKey(err) {
 		err = adviseManualDeletion(err)
 	}
-	if r.goal.Removes {
+	if r.goal.Removes() {
 		return errs.Wrap(errs.OpDisconnect, e.ID.String(), err)
 	}
 	return err
@@ -74,7 +74,7 @@ func refusesKey(err error) bool {
 // any. It returns err if TiDB Cloud has not decided, so that nothing is known about the API key's
 // role. Runs that share reads ask once for each node group. A run that registers nothing does not ask.
 func (r *Run) validate(ctx context.Context, address string) (refusal, err error) {
-	if r.goal.AzureOnly {
+	if r.goal.AzureOnly() {
 		return nil, nil
 	}
 	group, id := r.service.Group, r.spec.EndpointID.String()

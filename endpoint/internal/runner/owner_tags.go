@@ -30,7 +30,7 @@ func (r *Run) tagsForNew() map[string]string {
 func (r *Run) rememberOwner() {
 	if _, tags := r.endpoint.Tagged(); r.state.Action == model.ActionNone {
 		r.state.NoteOwner(ownertag.Owner{})
-	} else if tags != nil && r.goal.Keeps && r.spec.MaxReplacements > 0 && !r.state.Deleted.Remove {
+	} else if tags != nil && r.goal.Keeps() && r.spec.MaxReplacements > 0 && !r.state.Deleted.Remove {
 		r.state.NoteOwner(ownertag.OwnerOf(tags))
 	}
 }
@@ -38,7 +38,7 @@ func (r *Run) rememberOwner() {
 // keepOwner records whose endpoint a deletion request may have removed. The successor of an endpoint that
 // somebody else has deleted inherits nothing.
 func (r *Run) keepOwner(mayHaveDeleted bool) {
-	if e, tags := r.endpoint.Tagged(); mayHaveDeleted && r.goal.Keeps && e.ProvisioningState != "" {
+	if e, tags := r.endpoint.Tagged(); mayHaveDeleted && r.goal.Keeps() && e.ProvisioningState != "" {
 		r.replaced = true
 		r.state.NoteOwner(ownertag.OwnerOf(tags))
 		r.effects.Note(e.ID, func(o *effects.Endpoint) { o.FormerOwner = r.state.Owner })
@@ -49,7 +49,7 @@ func (r *Run) keepOwner(mayHaveDeleted bool) {
 
 // checkFleetPolicy returns an error if the run removes an endpoint for a named fleet, and must not continue.
 func (r *Run) checkFleetPolicy() error {
-	if r.client.fleet == nil || !r.goal.Removes {
+	if r.client.fleet == nil || !r.goal.Removes() {
 		return nil
 	}
 	select {

@@ -97,7 +97,7 @@ func (r *Run) outwaited() bool {
 	case "", privatelink.ProvisioningStateUpdating, privatelink.ProvisioningStateDeleting:
 		return false
 	}
-	matters := r.goal.Removes || e.Connection.Status.Registered() && !r.state.Begun.Has(model.ActionUpdateTags)
+	matters := r.goal.Removes() || e.Connection.Status.Registered() && !r.state.Begun.Has(model.ActionUpdateTags)
 	return matters && time.Since(r.state.Since) > r.client.ConfirmAfter()
 }
 
@@ -167,7 +167,7 @@ func (r *Run) pollUnregistration(ctx context.Context) error {
 func (r *Run) pollRegistration(ctx context.Context, waiting model.Status, report func(model.Connection)) error {
 	err := r.source.RefreshConnection(ctx, r.endpoint)
 	switch {
-	case err != nil && r.goal.Removes && errors.Is(err, failure.ErrNotFound):
+	case err != nil && r.goal.Removes() && errors.Is(err, failure.ErrNotFound):
 		r.endpoint.SetConnection(model.Connection{}) // the cluster is gone now
 	case err != nil:
 		return err
@@ -176,7 +176,7 @@ func (r *Run) pollRegistration(ctx context.Context, waiting model.Status, report
 	if report(connection); connection.Status == waiting {
 		return nil
 	}
-	if waiting == model.StatusDeleting && r.goal.Preflight && r.state.Begun == (decide.ActionSet{}) {
+	if waiting == model.StatusDeleting && r.goal.Creates() && r.state.Begun == (decide.ActionSet{}) {
 		return r.readAll(ctx) // the preflight could not check the API key during somebody else's deletion
 	}
 	if err := r.refreshAzure(ctx); err != nil {

@@ -45,11 +45,11 @@ func (r *Run) readAzure(ctx context.Context) error {
 	switch {
 	case r.goal.OnlyUnregisters():
 		return r.endpoint.ReadAzure(ctx, remote.AddressShown)
-	case !r.goal.Removes:
+	case !r.goal.Removes():
 		return r.source.RefreshAzure(ctx, r.endpoint)
 	}
 	address := remote.AddressSkipped
-	if r.goal.Plans || r.spec.PrivateIPAddress != "" {
+	if r.goal.Plans() || r.spec.PrivateIPAddress != "" {
 		address = remote.AddressShown
 	}
 	err := r.endpoint.ReadAzure(ctx, address)
@@ -65,24 +65,24 @@ func (r *Run) readAzure(ctx context.Context) error {
 func (r *Run) readAll(ctx context.Context) error {
 	serviceErr := r.readService(ctx)
 	r.state.ServiceGone = errors.Is(serviceErr, failure.ErrNotFound)
-	if r.goal.Service {
+	if r.goal.ServiceOnly() {
 		return r.classify([]error{serviceErr}, nil)
 	}
-	if serviceErr != nil && !errors.Is(serviceErr, failure.ErrNotFound) && (r.goal.Removes || failure.Malformed(serviceErr)) {
+	if serviceErr != nil && !errors.Is(serviceErr, failure.ErrNotFound) && (r.goal.Removes() || failure.Malformed(serviceErr)) {
 		return serviceErr
 	}
 	if serviceErr == nil {
 		err := r.source.RefreshConnection(ctx, r.endpoint)
 		switch {
-		case errors.Is(err, failure.ErrReportedMissing) && !r.goal.Removes && r.service.Snapshot().Status == model.ServiceStatusCreating:
+		case errors.Is(err, failure.ErrReportedMissing) && !r.goal.Removes() && r.service.Snapshot().Status == model.ServiceStatusCreating:
 			r.endpoint.SetConnection() // a service that does not exist yet has no registrations
-		case errors.Is(err, failure.ErrNotFound), errs.NotShown(err) && !r.goal.Removes:
+		case errors.Is(err, failure.ErrNotFound), errs.NotShown(err) && !r.goal.Removes():
 			serviceErr = err // the node group that lists the connections is missing
 		case err != nil:
 			return err
 		}
 	}
-	if r.goal.Removes {
+	if r.goal.Removes() {
 		if r.outcome.NodeGroupMissing = serviceErr != nil; r.outcome.NodeGroupMissing {
 			r.endpoint.SetConnection() // a deleted cluster has no registrations
 		}
@@ -103,7 +103,7 @@ func (r *Run) readAll(ctx context.Context) error {
 			state = r.service.Snapshot().Usable(errs.OpConnect, model.ActionCreateEndpoint)
 		}
 	}
-	if err := r.classify(problems, state); err != nil || r.goal.Preflight {
+	if err := r.classify(problems, state); err != nil || r.goal.Creates() {
 		return err
 	}
 	return r.notFound // only Connect confirms what is missing; for other goals, the read has failed

@@ -51,7 +51,7 @@ func (r *Run) CatchUp(ctx context.Context) error {
 			return r.readAll(ctx)
 		}
 		err := r.readFor(ctx, r.state.Action.Awaits())
-		if errors.Is(err, failure.ErrNotFound) || r.goal.Removes && r.state.Action != model.ActionConfirm && errors.Is(err, failure.ErrPermission) {
+		if errors.Is(err, failure.ErrNotFound) || r.goal.Removes() && r.state.Action != model.ActionConfirm && errors.Is(err, failure.ErrPermission) {
 			return r.readAll(ctx) // several calls must then confirm what is missing
 		}
 		return err

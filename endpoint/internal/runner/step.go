@@ -117,8 +117,8 @@ func (r *Run) choose() (err error) {
 	if err == nil {
 		r.rememberOwner()
 	}
-	if err == nil && r.state.Action == model.ActionNone && !r.state.ReadFailed() && !r.goal.Plans {
-		if r.goal.Keeps {
+	if err == nil && r.state.Action == model.ActionNone && !r.state.ReadFailed() && !r.goal.Plans() {
+		if r.goal.Keeps() {
 			r.endpoint.Identify(false)
 		}
 		if warning := r.TagWarning(); warning != "" {
