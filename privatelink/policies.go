@@ -31,6 +31,8 @@ func policies(options *ClientOptions, guard *endpointPolicy, clock pipeline.Cloc
 	}
 	throttle := pipeline.ThrottlePolicy{Retry: options.Retry, Clock: clock, NewError: runtime.NewResponseError}
 	perRetry = []policy.Policy{
+		// Pauses between azcore's tries at the speed of a simulator server.
+		pipeline.BackoffPolicy{},
 		// Waits after a 429, or returns the pause to a call that does its own waiting.
 		throttle,
 		// Spaces out reads while Azure reports that few are left.

@@ -15,6 +15,8 @@ func policies(options policy.ClientOptions, signer signingPolicy) (perCall, perR
 		pipeline.CausePolicy{NewError: responseError},
 	}
 	perRetry = []policy.Policy{
+		// Pauses between azcore's tries at the speed of a simulator server.
+		pipeline.BackoffPolicy{},
 		// Keeps azcore from repeating a creation that may have been executed.
 		resendPolicy{},
 		// Waits after a 429 that lacks the headers of the rate limit.

@@ -95,26 +95,28 @@ func Load(options *LoadOptions) (*Config, error) {
 	if identity.Cloud.ActiveDirectoryAuthorityHost == "" {
 		identity.Cloud.ActiveDirectoryAuthorityHost = authority
 	}
+	server := pipeline.NewServer(env.get(envSimulator), identity.Cloud.ActiveDirectoryAuthorityHost)
 	// The public instance discovery service does not know the authority of a custom cloud.
-	azure, err := env.azureCredential(identity, customManager)
+	azure, err := env.azureCredential(identity, customManager, server)
 	if err != nil {
 		return nil, err
 	}
-	return &Config{AzureCredential: azure, TiDBCredential: key, ClientOptions: core, TiDBEndpoint: tidbEndpoint}, nil
+	return &Config{AzureCredential: azure, TiDBCredential: key, ClientOptions: server.Offer(core), TiDBEndpoint: tidbEndpoint}, nil
 }
 
 // NewClient returns a client that uses the configuration. Nil options select the defaults. Requests
 // use [Config].ClientOptions, not the azcore options that are embedded in options.
 func (c *Config) NewClient(options *endpoint.ClientOptions) (*endpoint.Client, error) {
-	azure, err := privatelink.NewClient(c.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: c.ClientOptions}})
+	core := pipeline.FollowServer(c.ClientOptions, c.TiDBEndpoint, true)
+	azure, err := privatelink.NewClient(c.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: core}})
 	if err != nil {
 		return nil, err
 	}
-	tidbOptions := &tidbcloud.ClientOptions{ClientOptions: c.ClientOptions, Endpoint: c.TiDBEndpoint}
+	tidbOptions := &tidbcloud.ClientOptions{ClientOptions: core, Endpoint: c.TiDBEndpoint}
 	tidbOptions.APIVersion = "" // it selects a version of Microsoft.Network
 	tidb, err := tidbcloud.NewClient(c.TiDBCredential, tidbOptions)
 	if err != nil {
 		return nil, err
 	}
-	return endpoint.NewClient(azure, tidb, options)
+	return endpoint.NewClient(azure, tidb, withClock(options, core))
 }

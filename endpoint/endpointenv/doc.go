@@ -14,6 +14,9 @@
 //   - TIDBCLOUD_DEDICATED_ENDPOINT, ARM_ENDPOINT and AZURE_AUTHORITY_HOST: custom URLs of TiDB Cloud,
 //     Azure Resource Manager and Microsoft Entra ID. They must use https unless the host is loopback.
 //   - SSL_CERT_FILE: additional CA certificates to trust.
+//   - PRIVATELINKSIM_FOLLOW: the URL of a server that was started with privatelinksim
+//     -fast-clients. If every cloud points to that server and only the server responds, the default pauses
+//     of an [endpoint.Client] follow its speed. Deadlines and the durations that you set stay in real time.
 //
 // The package is separate so that applications that import only package endpoint do not depend on
 // azidentity.

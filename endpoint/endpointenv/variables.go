@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -25,6 +26,7 @@ const (
 	envTiDBCloud       = "TIDBCLOUD_DEDICATED_ENDPOINT"
 	envResourceManager = "ARM_ENDPOINT"
 	envAuthority       = "AZURE_AUTHORITY_HOST"
+	envSimulator       = "PRIVATELINKSIM_FOLLOW"
 	envTenant          = "AZURE_TENANT_ID"
 	envClient          = "AZURE_CLIENT_ID"
 	envClientSecret    = "AZURE_CLIENT_SECRET"
@@ -135,11 +137,14 @@ func unquoted(s string) string {
 // azureCredential returns DefaultAzureCredential, unless that credential would misread a service
 // principal. It reads the process environment directly, and keeps the newline that often ends a value
 // from a Kubernetes secret.
-func (v variables) azureCredential(options azcore.ClientOptions, disableDiscovery bool) (credential azcore.TokenCredential, err error) {
+func (v variables) azureCredential(options azcore.ClientOptions, disableDiscovery bool, server *pipeline.Server) (credential azcore.TokenCredential, err error) {
 	options.APIVersion = ""
 	tenant, client, secret := v.get(envTenant), v.get(envClient), unquoted(strings.TrimSpace(v(envClientSecret)))
 	types := cmp.Or(v.get(envCredentialTypes), "prod")
 	usesSecret := tenant != "" && client != "" && secret != "" && (strings.EqualFold(types, "prod") || strings.EqualFold(types, "EnvironmentCredential"))
+	if usesSecret { // other credentials can call a real service besides the authority, such as a managed identity
+		options = server.ForSignIn(options)
+	}
 	if usesSecret && (tenant != os.Getenv(envTenant) || client != os.Getenv(envClient) || secret != os.Getenv(envClientSecret)) {
 		credential, err = azidentity.NewClientSecretCredential(tenant, client, secret,
 			&azidentity.ClientSecretCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: disableDiscovery})

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"time"
@@ -19,7 +18,7 @@ const defaultRetryDelay = 800 * time.Millisecond
 // a response, which is real time already, or a timeout, because requests do not get faster.
 type Clock struct{ source ClockSource }
 
-// ClockSource is implemented by the simulator.
+// ClockSource is implemented by the simulator, and for the clients of a [Server].
 type ClockSource interface {
 	Real(time.Duration) time.Duration
 }
@@ -37,9 +36,15 @@ func WithClock(options policy.ClientOptions, source ClockSource) policy.ClientOp
 	if source.Real(time.Hour) == time.Hour {
 		return options
 	}
-	// The source rounds a short duration up, and the exponential backoff would multiply that error.
-	options.Retry.RetryDelay = cmp.Or(options.Retry.RetryDelay, source.Real(time.Minute)/(time.Minute/defaultRetryDelay))
-	options.PerCallPolicies = slices.Concat([]policy.Policy{clockPolicy{source}}, options.PerCallPolicies)
+	options.Retry.RetryDelay = Clock{source}.retryDelay(options.Retry.RetryDelay)
+	return Clock{source}.AddTo(options)
+}
+
+// AddTo returns options in which [ClockOf] finds c. The zero Clock changes nothing.
+func (c Clock) AddTo(options policy.ClientOptions) policy.ClientOptions {
+	if c.source != nil {
+		options.PerCallPolicies = slices.Concat([]policy.Policy{clockPolicy(c)}, options.PerCallPolicies)
+	}
 	return options
 }
 

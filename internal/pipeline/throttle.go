@@ -181,11 +181,7 @@ func (p ThrottlePolicy) maxDelay() time.Duration {
 // backoff returns azcore's pause: (2^n - 1) times the delay, with jitter, so that clients that
 // were refused together do not come back together.
 func (p ThrottlePolicy) backoff(n int) time.Duration {
-	delay := p.Retry.RetryDelay
-	if delay == 0 {
-		delay = defaultRetryDelay
-	}
-	delay = min(max(delay, 0), MaxPause) * time.Duration(1<<n-1)
+	delay := min(max(p.Clock.retryDelay(p.Retry.RetryDelay), 0), MaxPause) * time.Duration(1<<n-1)
 	return time.Duration(float64(delay) * (0.8 + rand.Float64()/2))
 }
 

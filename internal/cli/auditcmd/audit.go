@@ -87,7 +87,7 @@ remains because it was skipped or because you passed --dry-run.`,
 			flags.StringArrayVar(&subscriptions, "subscription", nil, "`ID` of an Azure subscription to audit (repeatable, default $"+base.EnvSubscription+")")
 			flags.StringArrayVar(&clusters, "cluster", nil, "ID or name of a `cluster` to audit (repeatable, default $"+base.EnvCluster+", or all clusters on Azure)")
 			flags.BoolVarP(&all, "all-clusters", "A", false, "Audit all clusters on Azure, even if a default cluster is set")
-			flags.DurationVar(&interval, "interval", time.Minute, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
+			flags.DurationVar(&interval, "interval", defaultInterval, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
 			deletion.addFlags(flags)
 		},
 		Check: func() error {
@@ -121,7 +121,10 @@ remains because it was skipped or because you passed --dry-run.`,
 				if a.Output != output.FormatJSON { // programs parse the lines on stderr
 					s.Progress.Print("audit", fmt.Sprintf("reading both clouds (and again after %s to confirm any findings)", interval))
 				}
-				interval = s.Real(interval)
+				if interval == defaultInterval {
+					interval = 0 // the library converts its default once both clouds have responded
+				}
+				interval = a.RealTime(interval)
 			}
 			audit, err := s.Client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
 			if err == nil && deletion.on && deletion.mayBeHalfDeleted(audit) {
@@ -169,6 +172,9 @@ remains because it was skipped or because you passed --dry-run.`,
 		},
 	})
 }
+
+// defaultInterval is the default of [endpoint.AuditOptions].
+const defaultInterval = time.Minute
 
 // auditLater repeats an audit after the time that a cloud usually needs for a deletion.
 func auditLater(ctx context.Context, s *session.Session, scope endpoint.AuditScope, interval time.Duration) (*endpoint.Audit, error) {

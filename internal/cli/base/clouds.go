@@ -18,6 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -34,11 +35,12 @@ func (a *App) openClouds(ctx context.Context, named func(locate.Defaults) error)
 	if err != nil {
 		return nil, err
 	}
+	options := pipeline.FollowServer(config.ClientOptions, config.TiDBEndpoint, !a.NoAzure)
 	return a.connectTo(parts{
-		azure: config.AzureCredential, tidb: config.TiDBCredential, options: config.ClientOptions, address: config.TiDBEndpoint, now: time.Now,
+		azure: config.AzureCredential, tidb: config.TiDBCredential, options: options, address: config.TiDBEndpoint, now: time.Now,
 		session: session.Session{
 			Defaults: d,
-			Real:     func(d time.Duration) time.Duration { return d },
+			Real:     pipeline.ClockOf(options).Real,
 			Close:    func() error { return nil },
 		},
 	})

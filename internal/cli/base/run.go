@@ -170,7 +170,7 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 		}
 	}()
 	if a.timeout > 0 {
-		limited, cancel := context.WithTimeoutCause(ctx, s.Real(a.timeout), problem.ErrTimedOut)
+		limited, cancel := context.WithTimeoutCause(ctx, a.RealTime(a.timeout), problem.ErrTimedOut)
 		defer cancel()
 		defer func() { a.timeLeft = limited.Err() == nil }()
 		ctx = limited

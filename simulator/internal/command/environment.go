@@ -47,6 +47,9 @@ func (s *server) environment() string {
 	if os.Getenv("no_proxy") != "" { // which curl and Python prefer
 		variables = append(variables, [2]string{"no_proxy", s.unproxied("no_proxy")})
 	}
+	if s.config.fastClients {
+		variables = append(variables, [2]string{followVariable, s.url})
+	}
 	if s.config.logFile != "" {
 		variables = append(variables, [2]string{"PRIVATELINKSIM_PID", strconv.Itoa(os.Getpid())}, [2]string{"PRIVATELINKSIM_LOG_FILE", s.config.logFile})
 	}

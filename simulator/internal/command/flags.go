@@ -26,6 +26,7 @@ type config struct {
 	backend            simulator.Backend // nil for none
 	library            Library           // nil for none
 	speed              timing
+	fastClients        bool
 	speedSet           bool // -latency is set, and overrides the durations of a loaded state
 	seed               uint64
 	seeded             bool // -seed is set
@@ -67,7 +68,7 @@ Usage: %[1]s [flags]
 
 Start the server, load its environment variables and send a request:
 
-  %[1]s -background -strict -env sim.env
+  %[1]s -background -strict -fast-clients -env sim.env
   . ./sim.env
   curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" \
       "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
@@ -172,7 +173,8 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	flags := flag.NewFlagSet(name, flag.ContinueOnError)
 	flags.SetOutput(io.Discard) // the long help text would hide an error
 	flags.StringVar(&c.listen, "listen", "127.0.0.1:0", "`address` to listen on; port 0 selects a free port")
-	flags.StringVar(&latency, "latency", "60", "simulation `speed`: instant, realistic, or the number of simulated seconds per real second")
+	flags.StringVar(&latency, "latency", strconv.Itoa(defaultSpeed), "simulation `speed`: instant, realistic, or the number of simulated seconds per real second")
+	flags.BoolVar(&c.fastClients, "fast-clients", false, "make the tidbprivatelink CLI and Go clients from package endpointenv wait in simulated time; their timeouts stay in real time. With -latency instant, the clock then runs at the default speed, so read lag and outages end as much sooner as the waits do.")
 	flags.Uint64Var(&c.seed, "seed", 0, "seed for all generated IDs, keys and secrets, and for the CA certificate (default random)")
 	flags.StringVar(&c.env, "env", "", "also write the environment variables to this `file`")
 	flags.StringVar(&envMode, "env-mode", "0600", "octal `permissions` of the -env file; use 0644 if clients run as another user")
@@ -282,6 +284,7 @@ func parseFlags(name string, o Options, args []string, log io.Writer) (config, e
 	if c.speed, err = parseSpeed(latency); err != nil {
 		return c, fmt.Errorf("invalid -latency %q: %w", latency, err)
 	}
+	c.speed = c.running(c.speed)
 	return c, nil
 }
 

@@ -34,7 +34,7 @@ func (w *world) postReset(rw http.ResponseWriter, r *http.Request) {
 	err := request.read(control.Body(rw, r, maxResetBody))
 	if err == nil {
 		// The seed of the first simulator produces the same IDs and credentials again.
-		next, err = fresh(request.scenario, w.options(request.speed, w.home.Seed(), w.home.Account()))
+		next, err = fresh(request.scenario, w.options(w.config.running(request.speed), w.home.Seed(), w.home.Account()))
 	}
 	if err != nil {
 		control.Refuse(rw, http.StatusBadRequest, "cannot reset the simulator: "+err.Error())

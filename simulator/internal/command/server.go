@@ -70,7 +70,7 @@ func listen(ctx context.Context, c config, log io.Writer) (*server, error) {
 	if c.log {
 		handler = logRequests(slog.New(slog.NewTextHandler(log, nil)), handler)
 	}
-	s.http = newHTTPServer(c.writeTimeout, s.requests.admit(handler), log)
+	s.http = newHTTPServer(c.writeTimeout, w.announceSpeed(s.url, s.requests.admit(handler)), log)
 	s.http.RegisterOnShutdown(func() { close(w.stopping) }) // pages' event streams have no end of their own
 	if err := s.prepare(host); err != nil {
 		listener.Close()

@@ -1,0 +1,61 @@
+package pipeline
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+)
+
+// delegatedRetryDelay is the RetryDelay with which azcore leaves its pauses to [BackoffPolicy]. azcore
+// mistakes a delay of zero for an overflow.
+const delegatedRetryDelay = time.Nanosecond
+
+// retryDelay returns the first pause of a backoff for a value of RetryOptions.RetryDelay.
+func (c Clock) retryDelay(option time.Duration) time.Duration {
+	if _, delegates := c.source.(*serverClock); option == 0 || delegates && option == delegatedRetryDelay {
+		// The source rounds a short duration up, and the exponential backoff would multiply that error.
+		return c.Real(time.Minute) / (time.Minute / defaultRetryDelay)
+	}
+	return option
+}
+
+// BackoffPolicy pauses between azcore's tries if the client follows a [Server]. azcore's own delay is fixed
+// when a client is created, before the speed is known. The policy belongs directly after azcore's retry policy.
+type BackoffPolicy struct{}
+
+// backoff is the progress of one call.
+type backoff struct {
+	throttle ThrottlePolicy // computes the pauses
+	tries    int
+	due      bool // azcore has not paused after the last try
+}
+
+// startBackoff enables [BackoffPolicy] for a call, unless the caller has set a delay.
+func startBackoff(req *policy.Request, clock Clock, retry policy.RetryOptions) {
+	if retry.RetryDelay == delegatedRetryDelay {
+		req.SetOperationValue(&backoff{throttle: ThrottlePolicy{Retry: retry, Clock: clock}})
+	}
+}
+
+// Do implements policy.Policy.
+func (BackoffPolicy) Do(req *policy.Request) (*http.Response, error) {
+	var b *backoff
+	if !req.OperationValue(&b) {
+		return req.Next()
+	}
+	if b.due {
+		if err := Sleep(req.Raw().Context(), b.pause()); err != nil {
+			return nil, err
+		}
+	}
+	resp, err := req.Next()
+	b.tries++
+	b.due = RetryAfter(resp) == 0
+	return resp, err
+}
+
+func (b *backoff) pause() time.Duration {
+	const maxDoublings = 20 // beyond MaxPause, and far from an overflow
+	return min(b.throttle.backoff(min(b.tries, maxDoublings)), b.throttle.maxDelay())
+}
