@@ -18,19 +18,6 @@ func thisMachine() Machine {
 	return Machine{net.DefaultResolver.LookupHost, new(net.Dialer).DialContext}
 }
 
-// Package net creates some channels during the first lookup of a process. If that happens in a
-// synctest bubble, a lookup anywhere else crashes the process. These two lookups create the channels
-// before any bubble exists. Neither sends a query.
-func init() {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	// Go's resolver creates the channels that guard the DNS configuration.
-	_, _ = (&net.Resolver{PreferGo: true}).LookupHost(ended, "tidb.invalid")
-	// The system's resolver creates the channel that limits its threads. A percent sign selects
-	// that resolver, and a name with a NUL character is rejected before the system sees it.
-	_, _ = new(net.Resolver).LookupHost(context.Background(), "%\x00")
-}
-
 // Sockets on Windows return these numbers, and never syscall.ECONNREFUSED and its relatives. No
 // other system has error numbers in this range.
 const (
