@@ -103,7 +103,7 @@ func TestSignals(t *testing.T) {
 
 // simulatorServer serves the simulated clouds over TLS on loopback, as another
 // process, and returns what it exports.
-func simulatorServer(t *testing.T) []string {
+func simulatorServer(t *testing.T, flags ...string) []string {
 	t.Helper()
 	directory := t.TempDir()
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", directory, "github.com/tidb-azure/tidbprivatelink/simulator/cmd/privatelinksim")
@@ -111,6 +111,7 @@ func simulatorServer(t *testing.T) []string {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	server := exec.Command(filepath.Join(directory, "privatelinksim"), "-quiet", "-latency", "100", "-ca", filepath.Join(directory, "ca.pem"))
+	server.Args = append(server.Args, flags...)
 	out, err := server.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
