@@ -3,7 +3,7 @@
 services:
   simulator:
     build: ../..
-    environment: {PRIVATELINKSIM_STRICT: "true"}
+    environment: {PRIVATELINKSIM_STRICT: "true", PRIVATELINKSIM_FAST_CLIENTS: "true"}
     volumes: [shared:/shared]
   test:
     image: golang:1.26

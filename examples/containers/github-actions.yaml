@@ -14,10 +14,10 @@ jobs:
     services:
       simulator: # also the host name
         image: ghcr.io/your-organization/privatelinksim:latest
-        env: {PRIVATELINKSIM_STRICT: "true"}
+        env: {PRIVATELINKSIM_STRICT: "true", PRIVATELINKSIM_FAST_CLIENTS: "true"}
         volumes: ["/tmp/simulator:/shared"]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Run tests that use PRIVATELINKSIM_URL
         run: |
           go mod download

@@ -71,8 +71,8 @@ func configure(base *http.Transport, roots string) *http.Transport {
 	return transport
 }
 
-// extraRoots returns the contents of the file in SSL_CERT_FILE. Go ignores the variable on macOS and
-// Windows (documented in crypto/x509). As on Linux, an unreadable file adds no certificates.
+// extraRoots returns the contents of the file in SSL_CERT_FILE. Before 1.27, Go ignores the variable on
+// macOS and Windows (documented in crypto/x509). As on Linux, an unreadable file adds no certificates.
 func extraRoots() string {
 	file := os.Getenv("SSL_CERT_FILE")
 	if file == "" {

@@ -76,7 +76,7 @@ Start the server, load its environment variables and send a request:
 In PowerShell, replace the first two lines with this line. If the server does not start,
 its first part keeps clients away from the real clouds.
 
-  $env:ARM_ENDPOINT = $env:TIDBCLOUD_DEDICATED_ENDPOINT = 'none'; %[1]s -background -strict -powershell | Invoke-Expression
+  $env:ARM_ENDPOINT = $env:TIDBCLOUD_DEDICATED_ENDPOINT = 'none'; %[1]s -background -strict -fast-clients -powershell | Invoke-Expression
 
 To stop the server, run: %[1]s -stop. Without -background, it prints
 its variables and the line "# ready", and runs until you interrupt it.
