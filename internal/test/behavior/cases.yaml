@@ -1,4 +1,4 @@
-# The cases that .ci/behavior compares. cli.go and server.go describe the fields.
+# The cases that .ci/behavior compares. library.go, cli.go and server.go describe the fields.
 #
 # Use only commands and flags that the latest release has. A result must not depend on the order of
 # concurrent requests, or on the jitter of retries. So give new fleet entries static IP addresses, and
@@ -24,6 +24,89 @@ files:
     endpoints: [{endpoint: orders}, {endpoint: failed}, {endpoint: rejected, maxReplacements: 1, ip: 10.0.0.30}]
   misspelled.yaml: 'endpoints: [{endpoint: cart, subnte: app/front}]'
   duplicate.yaml: 'endpoints: [{endpoint: cart}, {endpoint: CART}]'
+
+# The name of each library group starts with "Go", so that -run ^Go selects them.
+library:
+  - name: Go, existing endpoints
+    states:
+      - Creating
+      - Discovered
+      - Pending
+      - Active
+      - Failed
+      - Rejected
+      - Disconnected
+      - Deleting
+      - Gone
+      - WrongAddress
+      - just created
+      - re-created
+      - Active and paused
+      - Active and paused later
+      - disconnected later
+      - deleted later
+      - cluster deleted later
+    calls: &calls
+      - Connect
+      - Disconnect
+      - Get
+      - Inspect
+      - List
+      - Plan
+      - Service.CreateEndpoint
+      - Service.Endpoint
+      - Service.Refresh
+      - Service.Verify
+      - Endpoint.Accept
+      - Endpoint.Delete
+      - Endpoint.Refresh
+      - Endpoint.Unregister
+      - Endpoint.Verify
+      - Endpoint.WaitUntilActive
+      - clean up
+      - four steps
+  - name: Go, overlapping networks
+    states: [Active in an overlap, Discovered in an overlap, Gone in an overlap, Rejected in an overlap]
+    calls: *calls
+  - name: Go, monitor
+    timeout: 30.5s
+    states: [80 endpoints]
+    calls: [refresh all]
+
+  - name: Go, new endpoints
+    states: &new
+      - no endpoint
+      - no endpoint in an overlap
+      - static IP address
+      - wrong IP address
+      - misspelled subnet
+      - wrong region
+      - new network
+      - paused
+      - paused later
+    calls: &create [Connect, Plan, Service.CreateEndpoint, four steps]
+  - {name: "Go, new endpoints and read lag", condition: read lag, states: *new, calls: *create}
+  - {name: "Go, new endpoints and minimal role", condition: minimal role, states: *new, calls: *create}
+  - {name: "Go, new endpoints and mock", mock: error, states: *new, calls: *create}
+
+  - {name: "Go, mock", mock: error, states: &usual [no endpoint, Discovered, Active, Rejected], calls: *calls}
+  - {name: "Go, mock with 404", mock: "404", states: &working [no endpoint, Active], calls: *calls}
+  - {name: "Go, instant mock", condition: instant, mock: error, timeout: 10.5s, states: *working, calls: *calls}
+  - {name: "Go, short timeout", timeout: 5.5s, states: *usual, calls: *calls}
+  - {name: "Go, timeout of a minute", timeout: 60.5s, states: [Pending, Gone, cluster deleted later], calls: *calls}
+  - {name: "Go, fail fast", condition: fail fast, states: [Pending, Failed], calls: *calls}
+  - {name: "Go, read lag", condition: read lag, states: [just created, deleted later], calls: *calls}
+  - {name: "Go, read-only key", condition: read-only key, states: *usual, calls: *calls}
+  - {name: "Go, minimal role", condition: minimal role, states: [Discovered, Active, Gone], calls: *calls}
+  - {name: "Go, reader role", condition: reader role, states: *usual, calls: *calls}
+
+  - {name: "Go, cluster unavailable", condition: cluster unavailable, states: *usual, calls: *calls}
+  - {name: "Go, all clusters unavailable", condition: all clusters unavailable, states: *usual, calls: *calls}
+  - {name: "Go, projects unavailable", condition: projects unavailable, states: *working, calls: *calls}
+  - {name: "Go, writes unavailable", condition: writes unavailable, timeout: 60.5s, states: *usual, calls: *calls}
+  - {name: "Go, network throttled", condition: network throttled, timeout: 122.5s, states: *working, calls: *calls}
+  - {name: "Go, locks throttled", condition: locks throttled, timeout: 122.5s, states: *working, calls: *calls}
+  - {name: "Go, TiDB Cloud throttled", condition: TiDB Cloud throttled, timeout: 30.5s, states: *working, calls: *calls}
 
 cli:
   - name: healthy

@@ -40,6 +40,10 @@ func compare(path string, earlier, current any) (changes []string) {
 		if after, ok := current.(row); ok && len(after) >= len(before) {
 			return compareColumns(path, before, after)
 		}
+	case callOutcome:
+		if after, ok := current.(callOutcome); ok {
+			return compareCalls(before, after)
+		}
 	case string:
 		if after, ok := current.(string); ok && reworded(path, before, after) {
 			return nil

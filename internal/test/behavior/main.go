@@ -1,10 +1,10 @@
-// Command behavior runs the same command lines and control API requests with an earlier release and
-// with the checkout, and fails if a script could notice a difference. .ci/behavior runs it.
+// Command behavior runs the same Go calls, command lines and control API requests with an earlier release
+// and with the checkout, and fails if an application or a script could break. .ci/behavior runs it.
 //
 //	behavior [-run REGEXP] [-v] EARLIER_DIR CURRENT_DIR
 //
-// The directories must be absolute paths, and contain the programs virtualcli and privatelinksim. The CLI
-// runs in virtual time and the server's clock is stopped, so the results do not depend on the machine's speed.
+// The directories must be absolute paths, and contain the programs calls, virtualcli and privatelinksim. The
+// first two run in virtual time and the server's clock is stopped, so the results do not depend on the machine's speed.
 package main
 
 import (
@@ -30,6 +30,7 @@ var (
 // cases is the content of cases.yaml.
 type cases struct {
 	Files   map[string]string
+	Library []libraryGroup
 	CLI     []cliGroup
 	Servers []serverGroup
 }
@@ -61,6 +62,7 @@ func run(earlier, current, pattern string, verbose bool) error {
 	if err := errors.Join(err, decode(casesFile, &all), decode(correctionsFile, &corrections)); err != nil {
 		return err
 	}
+	all.Library = slices.DeleteFunc(all.Library, func(g libraryGroup) bool { return !selected.MatchString(g.Name) })
 	all.CLI = slices.DeleteFunc(all.CLI, func(g cliGroup) bool { return !selected.MatchString(g.Name) })
 	all.Servers = slices.DeleteFunc(all.Servers, func(g serverGroup) bool { return !selected.MatchString(g.Name) })
 

@@ -33,6 +33,9 @@ type group interface {
 // run runs all cases with both releases, and returns the results of each group sorted by name.
 func (c cases) run(earlier, current string) ([]result, error) {
 	var groups []group
+	for _, g := range c.Library {
+		groups = append(groups, g)
+	}
 	for _, g := range c.CLI {
 		groups = append(groups, g)
 	}
