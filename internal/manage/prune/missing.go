@@ -28,7 +28,7 @@ func (s services) get(ctx context.Context, client *endpoint.Client, group endpoi
 // sameNodeGroup reports whether two IDs refer to the same node group. Either may leave out the ID of
 // the default node group.
 func (f Fleet) sameNodeGroup(ctx context.Context, a, b endpoint.NodeGroupID, known services) (bool, error) {
-	if a == b || a.Cluster != b.Cluster || a.ID != "" && b.ID != "" {
+	if oneOmitsID := (a.ID == "") != (b.ID == ""); a.Cluster != b.Cluster || !oneOmitsID {
 		return a == b, nil
 	}
 	service, err := known.get(ctx, f.Client, endpoint.NodeGroupID{Cluster: a.Cluster})
@@ -60,7 +60,8 @@ func (f Fleet) orphaned(ctx context.Context, r registration, shared, searched bo
 	// Reading a service costs requests, so it takes a sign that the name was reused. TiDB Cloud sets a
 	// message when the registered endpoint is gone (assumed).
 	moved := nodeGroupOf(e).Cluster != "" && !tagAllows(e, r)
-	if !moved && !shared && r.Message == "" || !lasting(r.EndpointState) || len(e.Connections) == 0 {
+	mayBeReused := moved || shared || r.Message != ""
+	if !mayBeReused || !lasting(r.EndpointState) || len(e.Connections) == 0 {
 		return false, nil
 	}
 	service, err := rereadIfNotFound(func() (endpoint.ServiceSnapshot, error) { return known.get(ctx, f.Client, group) })
@@ -82,10 +83,12 @@ func lasting(state tidbcloud.EndpointState) bool {
 
 // missing returns the endpoints of the specs that are neither orphans nor in Azure. It reads those
 // that the lists omitted, and adds them to found if they exist.
-func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found endpoints, orphans []orphan) (ids []privatelink.PrivateEndpointID, _ error) {
+func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found endpoints, readings []reading) (ids []privatelink.PrivateEndpointID, _ error) {
 	reported := map[string]bool{}
-	for _, o := range orphans {
-		reported[inventory.Key(o.PrivateEndpointID)] = true
+	for _, r := range readings {
+		if r.orphaned {
+			reported[inventory.Key(r.id)] = true
+		}
 	}
 	var omitted []privatelink.PrivateEndpointID
 	for _, spec := range specs {
@@ -104,38 +107,4 @@ func (f Fleet) missing(ctx context.Context, specs []endpoint.Spec, found endpoin
 		}
 	}
 	return ids, nil
-}
-
-// resume turns the orphans that a file lists into targets, because an interrupted deletion of the whole
-// fleet leaves them. Such a registration carries no traffic and can never work again.
-func (f Fleet) resume(ctx context.Context, plan *Plan, listed []endpoint.Spec, known services) error {
-	entries := map[string]endpoint.Spec{}
-	for _, spec := range listed {
-		entries[inventory.Key(spec.ID())] = spec
-	}
-	var others []orphan
-	for _, o := range plan.Orphans {
-		key := inventory.Key(o.PrivateEndpointID)
-		entry, ours := entries[key]
-		var err error
-		if ours = ours && !o.Reused; ours {
-			ours, err = f.sameNodeGroup(ctx, o.NodeGroup, entry.NodeGroup, known)
-		}
-		if ours { // an endpoint that cannot be read may exist
-			_, unread := inventory.Get(ctx, f.Client.Azure(), o.PrivateEndpointID)
-			ours = !errors.Is(unread, endpoint.ErrPermission) && !errors.Is(unread, endpoint.ErrAuthentication)
-		}
-		switch {
-		case err != nil && !errors.Is(err, endpoint.ErrNotFound):
-			return err
-		case ours:
-			spec := endpoint.Spec{NodeGroup: o.NodeGroup, EndpointID: entry.ID(), SubnetID: entry.SubnetID}
-			plan.Targets = append(plan.Targets, Target{Spec: spec, OnlyRegistered: true})
-			delete(entries, key)
-		default:
-			others = append(others, o)
-		}
-	}
-	plan.Orphans = others
-	return nil
 }

@@ -142,7 +142,7 @@ const (
 
 // search adds the endpoints in the subscriptions of the groups to found. If a subscription cannot be
 // listed, it lists the groups instead.
-func (f Fleet) search(ctx context.Context, found endpoints, groups map[inventory.Scope]need) (unsearched []string, err error) {
+func (f Fleet) search(ctx context.Context, found endpoints, groups resourceGroups) (unsearched []string, err error) {
 	subscriptions := map[string]error{}
 	for group, n := range groups {
 		denied, listed := subscriptions[group.SubscriptionID]
@@ -160,7 +160,8 @@ func (f Fleet) search(ctx context.Context, found endpoints, groups map[inventory
 				continue // the resource group was deleted
 			}
 		}
-		if err != nil && (n == required || n == ifAccessible && !inaccessible(err) || ctx.Err() != nil) {
+		tolerated := n == optional || n == ifAccessible && inaccessible(err)
+		if err != nil && (!tolerated || ctx.Err() != nil) {
 			return nil, err
 		}
 	}
