@@ -65,7 +65,7 @@ func remedyForRequest(response *azcore.ResponseError) failure.Advice {
 	}
 	role := failure.Advice("Network Contributor")
 	// A failed operation is also reported in the response to a GET, but with status 200.
-	if raw := response.RawResponse; response.StatusCode == http.StatusForbidden && raw != nil && raw.Request != nil && raw.Request.Method == http.MethodGet {
+	if response.StatusCode == http.StatusForbidden && requestOf(response).Method == http.MethodGet {
 		role = "Reader"
 	}
 	return "assign the " + role + " role on the resource to your Azure identity" + roleDelay
@@ -73,7 +73,12 @@ func remedyForRequest(response *azcore.ResponseError) failure.Advice {
 
 // partOfChange reports whether the denied request belongs to an operation that needs more than the Reader role.
 func partOfChange(response *azcore.ResponseError) bool {
-	return response.RawResponse != nil && response.RawResponse.Request != nil && pipeline.CallOf(response.RawResponse.Request.Context()).WillChange
+	return pipeline.CallOf(requestOf(response).Context()).WillChange
+}
+
+// requestOf returns the request that failed, or an empty request if the error does not have it.
+func requestOf(response *azcore.ResponseError) *http.Request {
+	return cmp.Or(deref(response.RawResponse).Request, &http.Request{})
 }
 
 const (
@@ -146,7 +151,8 @@ func (a additionalInfo) reasons() (reasons []string) {
 	}
 	var tag struct{ Value string } // a parameter is either a value or an object with a value
 	parameter := a.Info.Parameters.TagName
-	if len(reasons) == 0 && (json.Unmarshal(parameter, &tag.Value) == nil || json.Unmarshal(parameter, &tag) == nil) && tag.Value != "" {
+	decoded := json.Unmarshal(parameter, &tag.Value) == nil || json.Unmarshal(parameter, &tag) == nil
+	if len(reasons) == 0 && decoded && tag.Value != "" {
 		return []string{policyCondition{Path: "tags." + tag.Value}.String()}
 	}
 	return reasons

@@ -55,6 +55,6 @@ func withVersion(req *policy.Request, version string) *policy.Request {
 
 func rejectsVersion(resp *http.Response) bool {
 	var rejected *azcore.ResponseError
-	return (resp.StatusCode == http.StatusBadRequest || resp.StatusCode == http.StatusNotFound) &&
+	return runtime.HasStatusCode(resp, http.StatusBadRequest, http.StatusNotFound) &&
 		errors.As(runtime.NewResponseError(resp), &rejected) && codeOfAzure(rejected.ErrorCode) == failure.CodeAPIVersionUnsupported
 }

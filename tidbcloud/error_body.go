@@ -129,7 +129,7 @@ func parseStatus(payload []byte) (body errorBody) {
 			top = cmp.Or(findCode(codeInMessage, body.message), top)
 		}
 		body.code = cmp.Or(body.code, top)
-		if body.code != 0 || body.message != "" || len(status.Error) == 0 || json.Unmarshal(status.Error, &body.message) == nil {
+		if explained := body.code != 0 || body.message != ""; explained || len(status.Error) == 0 || json.Unmarshal(status.Error, &body.message) == nil {
 			return body
 		}
 		payload = status.Error
@@ -141,7 +141,7 @@ func parseStatus(payload []byte) (body errorBody) {
 // it does not show that the API responded.
 func topLevelCode(field json.RawMessage) int {
 	code, err := strconv.ParseInt(strings.Trim(string(field), `"`), 10, 32)
-	if err != nil || code < 0 || code >= 100 && code < 600 {
+	if httpStatus := code >= 100 && code < 600; err != nil || code < 0 || httpStatus {
 		return 0
 	}
 	return int(code)

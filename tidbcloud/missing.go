@@ -34,7 +34,8 @@ func reportsMissing(resp *http.Response) bool {
 // suggestsMissing reports whether resp is a likely response for a resource that was just deleted. If a
 // 403 for a connection is a real denial, the list that follows it fails too and shows that in a trace.
 func (op call) suggestsMissing(resp *http.Response) bool {
-	return claimsMissing(resp) || resp.StatusCode == http.StatusForbidden && op.method == http.MethodGet && op.about.ConnectionID != ""
+	readsConnection := op.method == http.MethodGet && op.about.ConnectionID != ""
+	return claimsMissing(resp) || resp.StatusCode == http.StatusForbidden && readsConnection
 }
 
 // missingError carries a response for which claimsMissing is true past azcore's retry policy, because
@@ -67,7 +68,8 @@ type confirmingKey struct{}
 func (c *Client) confirmMissing(ctx context.Context, op call, resp *http.Response) *Error {
 	failed := newError(op, responseError(resp))
 	idempotent := op.method == http.MethodGet || op.method == http.MethodDelete
-	if op.about.ClusterID == "" || ctx.Value(confirmingKey{}) != nil || !mayBeMissing(resp) || !idempotent && !claimsMissing(resp) {
+	ambiguous := mayBeMissing(resp) && (idempotent || claimsMissing(resp))
+	if !ambiguous || op.about.ClusterID == "" || ctx.Value(confirmingKey{}) != nil {
 		return failed
 	}
 	ctx = context.WithValue(ctx, confirmingKey{}, true)
@@ -122,7 +124,7 @@ func (c *Client) clusterUnlisted(ctx context.Context, clusterID string, otherEvi
 		}
 		return false
 	})
-	if resp := rawResponse(err); err != nil && !errors.Is(err, ErrPermission) && (resp == nil || resp.StatusCode != http.StatusNotFound) {
+	if err != nil && !errors.Is(err, ErrPermission) && !runtime.HasStatusCode(rawResponse(err), http.StatusNotFound) {
 		return false // during an outage, the cluster may be in a project that was not listed
 	}
 	if err != nil || len(projects) == 0 {

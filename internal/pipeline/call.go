@@ -90,5 +90,8 @@ func CallOf(ctx context.Context) Call {
 
 // expected reports whether a response is a normal result for the caller.
 func (c Call) expected(resp *http.Response) bool {
-	return c.ExpectsMissing && resp.StatusCode == http.StatusNotFound || c.Expects != nil && c.Expects(resp)
+	if c.ExpectsMissing && resp.StatusCode == http.StatusNotFound {
+		return true
+	}
+	return c.Expects != nil && c.Expects(resp)
 }

@@ -14,12 +14,13 @@ import (
 // respond with JSON, so such a response comes from something else, usually a proxy. For redirects
 // and authentication challenges, ok is always false.
 func Page(resp *http.Response) (text string, ok bool) {
-	if resp == nil || resp.StatusCode >= 300 && resp.StatusCode < 400 || resp.Header.Get("WWW-Authenticate") != "" {
+	if resp == nil || resp.StatusCode/100 == 3 || resp.Header.Get("WWW-Authenticate") != "" {
 		return "", false
 	}
 	payload, err := runtime.Payload(resp) // azcore has buffered it
 	payload = bytes.TrimLeft(payload, " \t\r\n\ufeff")
-	if err != nil || len(payload) == 0 || payload[0] == '{' || payload[0] == '[' || json.Valid(payload) {
+	looksLikeJSON := bytes.HasPrefix(payload, []byte("{")) || bytes.HasPrefix(payload, []byte("[")) || json.Valid(payload)
+	if err != nil || len(payload) == 0 || looksLikeJSON {
 		return "", false
 	}
 	text = string(payload[:min(len(payload), maxRefusal)])

@@ -38,13 +38,16 @@ func (a address) searchScope() locate.Names {
 
 func newAddress(d locate.Defaults, n locate.Names, p locate.Properties, text string) (a address, err error) {
 	a = address{flags: n, byName: locate.NameAlone(text)}
-	usesProfileSubnet := a.byName && p.Subnet == "" && (n.Subscription == "" || cmp.Or(n.ResourceGroup, d.ResourceGroup) == "")
-	if _, err := n.SubnetID(d, d.Subnet); err != nil && usesProfileSubnet && d.Subnet != "" && !locate.ShortSubnet(d.Subnet) {
+	knowsGroup := n.Subscription != "" && cmp.Or(n.ResourceGroup, d.ResourceGroup) != ""
+	usesProfileSubnet := a.byName && p.Subnet == "" && !knowsGroup
+	profileHasSubnetID := d.Subnet != "" && !locate.ShortSubnet(d.Subnet)
+	if _, err := n.SubnetID(d, d.Subnet); err != nil && usesProfileSubnet && profileHasSubnetID {
 		// Ignoring the subnet could select an endpoint in another subscription or resource group.
 		return a, problem.Usagef("cannot locate %q, because your profile's subnet %q is not a valid subnet ID; correct it with 'config set subnet', or pass --subnet or the endpoint's resource ID", text, d.Subnet)
 	}
 
 	id, err := n.Locate(d, p, text)
+	outsideDefault := d.Subscription != "" && !strings.EqualFold(d.Subscription, id.SubscriptionID)
 	switch unnamed := new(locate.UnnamedError); {
 	case errors.As(err, &unnamed):
 		a.spec.EndpointID = id
@@ -55,7 +58,7 @@ func newAddress(d locate.Defaults, n locate.Names, p locate.Properties, text str
 	case d.Subscription == "" && n.IgnoresProfileGroup(d, text, id):
 		a.overridden = locate.Names{Subscription: id.SubscriptionID, ResourceGroup: d.ResourceGroup}
 		a.whyOverridden = "your profile selects resource group " + d.ResourceGroup
-	case d.Subscription != "" && usesProfileSubnet && n.Subscription == "" && !strings.EqualFold(d.Subscription, id.SubscriptionID):
+	case usesProfileSubnet && n.Subscription == "" && outsideDefault:
 		a.overridden = locate.Names{Subscription: d.Subscription, ResourceGroup: n.ResourceGroup}
 		a.whyOverridden = "your profile's subnet is not in the default subscription " + d.Subscription
 	}

@@ -50,10 +50,10 @@ func gather(ctx context.Context, s *session.Session, a address) (c candidates) {
 		c.overridden = c.found.inScope(ctx, s, a.overridden)
 	}
 
-	switch {
+	switch anyNodeGroup := group.ID == "" && a.spec.SubnetID == (privatelink.SubnetID{}); {
 	case a.needsSearch() && errors.Is(c.found.tidbErr, endpoint.ErrNotFound):
 		c.cluster, c.clusterErr = s.TiDB.GetCluster(ctx, group.Cluster, nil)
-	case disputed && c.found.tidbErr == nil && group.ID == "" && a.spec.SubnetID == (privatelink.SubnetID{}):
+	case disputed && c.found.tidbErr == nil && anyNodeGroup:
 		c.cluster, c.clusterErr = s.TiDB.GetCluster(ctx, group.Cluster, nil)
 		for _, g := range c.cluster.TidbNodeSetting.TidbNodeGroups {
 			if group.ID = g.TidbNodeGroupID; group.ID != c.found.service.NodeGroup.ID {

@@ -2,6 +2,7 @@
 package fleetdoc
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -86,7 +87,7 @@ func (f *File) Normalize() error {
 	if f.Name = failure.Pasted(f.Name); f.Name != "" && !ValidName(f.Name) {
 		return problem.Usagef("invalid fleet name %q; %s", f.Name, nameRule)
 	}
-	if d := f.Defaults; d.Endpoint != "" || d.IP != "" || d.NIC != "" || d.MaxReplacements != 0 {
+	if d := f.Defaults; cmp.Or(d.Endpoint, d.IP, d.NIC) != "" || d.MaxReplacements != 0 {
 		problems.Add(f.WhereDefaults(), errors.New("endpoint, ip, nic and maxReplacements cannot have a default; set them in each entry"))
 	}
 	problems.Add(f.WhereClusters(), f.normalizeClusters())

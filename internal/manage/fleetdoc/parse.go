@@ -135,7 +135,7 @@ func (p *parser) topLevel(f yamlfile.Field) error {
 // perEndpoint reports whether a field cannot have a default. No two endpoints share a name, address or
 // network interface, and replacing an endpoint must be allowed for each one.
 func perEndpoint(key string) bool {
-	return key == "endpoint" || key == "ip" || key == "nic" || key == "maxReplacements"
+	return slices.Contains([]string{"endpoint", "ip", "nic", "maxReplacements"}, key)
 }
 
 func (p *parser) clusters(f yamlfile.Field) error {

@@ -16,10 +16,10 @@ func (p *parser) decode(f yamlfile.Field, into any) error {
 		return p.decodeList(f, list)
 	}
 	tags, isTags := into.(*map[string]string)
-	switch {
+	switch scalar := !isTags && f.Value.Kind == yaml.ScalarNode; {
 	case yamlfile.IsNull(f.Value):
 		return nil
-	case !isTags && f.Value.Kind == yaml.ScalarNode && (f.Value.Decode(into) == nil || decodeQuoted(f.Value.Value, into)):
+	case scalar && (f.Value.Decode(into) == nil || decodeQuoted(f.Value.Value, into)):
 		return nil
 	case !isTags || f.Value.Kind != yaml.MappingNode:
 		return yamlfile.Errorf(f.Line, "%s must be %s, but is %s", f.Key, wanted(into), yamlfile.Describe(f.Value))

@@ -46,8 +46,9 @@ func (n Names) Shortest(d Defaults, w Properties, listed []endpoint.Connection, 
 		return name
 	}
 	same := func(c endpoint.Connection) bool { return strings.EqualFold(failure.LastSegment(c.EndpointID), name) }
-	if i := slices.IndexFunc(listed, same); err == nil || i < 0 || !n.Selects(id) || slices.ContainsFunc(listed[i+1:], same) {
-		return id
+	i := slices.IndexFunc(listed, same)
+	if unique := i >= 0 && !slices.ContainsFunc(listed[i+1:], same); err != nil && unique && n.Selects(id) {
+		return name // a search finds it
 	}
-	return name
+	return id
 }
