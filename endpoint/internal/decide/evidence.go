@@ -136,6 +136,13 @@ func (s Situation) undiscovered() bool {
 	return s.Begun.Accept && !s.dead() && status.Acceptable()
 }
 
+// awaitsApproval reports whether only Azure has yet to act on an acceptance by this run or its client.
+func (s Situation) awaitsApproval() bool {
+	e := s.Endpoint
+	accepted := s.Begun.Accept || s.ApprovalDue
+	return accepted && e.Connection.Status == model.StatusActive && e.ConnectionStatus == privatelink.ConnectionStatusPending
+}
+
 // untouched reports whether neither cloud knows the endpoint, and the run has not started
 // any change.
 func (s Situation) untouched() bool {

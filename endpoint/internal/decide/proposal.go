@@ -2,9 +2,11 @@ package decide
 
 import (
 	"cmp"
+	"errors"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // proposal is a decision that may need confirmation, with everything that [waitRules] depend on.
@@ -13,13 +15,15 @@ type proposal struct {
 	goal     Goal
 	action   model.Action // ActionNone ends the run
 	fails    bool         // the run would end with an error
+	notReady bool         // that error has the code NotReady
 	failFast bool
 }
 
 // propose returns the goal's decision, and the error with which it would end the run.
 func (g Goal) propose(spec model.Spec, t Timing, now Observation) (proposal, error) {
 	action, err := g.Decide(spec, now.Situation)
-	return proposal{Observation: now, goal: g, action: action, fails: err != nil, failFast: t.FailFast}, err
+	notReady := errors.Is(err, failure.CodeNotReady)
+	return proposal{Observation: now, goal: g, action: action, fails: err != nil, notReady: notReady, failFast: t.FailFast}, err
 }
 
 // Confirmation returns how long the run's current decision must be confirmed, and reports whether

@@ -47,6 +47,7 @@ func withMessage(_ *model.Spec, s *Situation)     { s.Endpoint.Connection.Messag
 func newRegistration(_ *model.Spec, s *Situation) { s.Endpoint.Connection.ID = "4" }
 func newInterface(_ *model.Spec, s *Situation)    { s.Endpoint.NetworkInterfaceID = "/any/new.nic" }
 func justAccepted(_ *model.Spec, s *Situation)    { s.JustAccepted = true }
+func approvalDue(_ *model.Spec, s *Situation)     { s.ApprovalDue = true }
 func justDeleted(_ *model.Spec, s *Situation)     { s.DeletedAt = epoch }
 func saved(_ *model.Spec, s *Situation)           { s.Blocking = false }
 func shownBefore(_ *model.Spec, s *Situation)     { s.AssumeShown(true) }

@@ -50,6 +50,9 @@ func (t Timing) duration(w wait) time.Duration {
 	return t.ConfirmAfter
 }
 
+// ApprovalWait returns how long Azure may take to approve a connection after its acceptance.
+func (t Timing) ApprovalWait() time.Duration { return t.duration(discoveryWait) }
+
 // retryFor returns how long a change must keep failing before the run gives up.
 func (t Timing) retryFor(m Memory) time.Duration {
 	if errs.NameTaken(m.Refused.Err) {

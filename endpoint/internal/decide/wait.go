@@ -32,6 +32,12 @@ var waitRules = []waitRule{
 		reason: "A cloud can be slow to notice the endpoint that the run has created.",
 	},
 	{
+		name:   "unapproved",
+		when:   func(p proposal) bool { return p.notReady && p.awaitsApproval() },
+		wait:   discoveryWait,
+		reason: "TiDB Cloud may show the client's own acceptance as ACTIVE before Azure has approved the connection.",
+	},
+	{
 		name:   "fail-fast",
 		when:   func(p proposal) bool { return p.fails && p.failFast && p.canFailFast() },
 		wait:   briefWait,

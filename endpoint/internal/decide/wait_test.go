@@ -22,6 +22,10 @@ var waitCases = map[string]map[string]struct {
 		"accepted, not listed":                {goal: Connecting(), given: all(unregistered, began(create, accept))},
 		"repaired, accepted and failed again": {goal: Connecting(), given: all(unregistered, provisioning("Failed"), began(create, accept))},
 	},
+	"unapproved 10m0s": {
+		"accepted by the run":    {goal: Connecting(), given: all(pending, began(accept)), failFast: true},
+		"accepted by the client": {goal: Awaiting(), given: all(pending, approvalDue), failFast: true},
+	},
 	"fail-fast 10s": {
 		"failed":                     {goal: Connecting(), given: failed, failFast: true},
 		"rejected and not listed":    {goal: Connecting(), given: all(unregistered, rejected), failFast: true},

@@ -25,7 +25,7 @@ func (r request) confirm(ctx context.Context, s *remote.Service, v *verification
 		}
 		next := v
 		if pipeline.Sleep(ctx, pause) == nil {
-			next = r.read(ctx, s)
+			next = r.readPastDenial(ctx, s, true)
 		}
 		switch began = next.began; {
 		case errors.Is(pipeline.Ended(ctx), context.DeadlineExceeded):
@@ -70,7 +70,10 @@ func (v *verification) incomplete() bool {
 
 // outage reports whether a request has failed with a transient error.
 func (v *verification) outage() bool {
-	err := errors.Join(v.serviceErr, v.azureErr, v.connectionsErr, v.hereErr, v.validateErr, v.clusterErr)
+	err := errors.Join(v.serviceErr, v.azureErr, v.connectionsErr, v.hereErr, v.clusterErr)
+	if !remote.EndpointRejected(v.validateErr) { // a rejection is a result, even with the status 500
+		err = errors.Join(err, v.validateErr)
+	}
 	return errors.Is(err, failure.ErrTemporary)
 }
 

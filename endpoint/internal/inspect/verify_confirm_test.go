@@ -74,7 +74,7 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 		"denied by Azure": {prepare: func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
 			defer func() { fixture.Check(t, w.Sim.AssignRole(w.Sim.Account().SubscriptionID, "")) }()
 			return w.Connect(t)
-		}, want: endpoint.ErrPermission},
+		}, took: 2 * s, want: endpoint.ErrPermission},
 		"just rejected": {prepare: func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
 			defer func() { fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), "no")) }()
 			return w.Create(t)

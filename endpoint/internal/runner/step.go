@@ -35,9 +35,9 @@ func (r *Run) finish(ctx context.Context) error {
 		}
 		switch {
 		case err != nil && ctx.Err() != nil && !r.state.Action.Changes():
-			return r.WithLeftovers(r.InterruptionError(r.state.Action, ctx.Err()))
+			return r.Interrupted(ctx, r.WithLeftovers(r.InterruptionError(r.state.Action, ctx.Err())))
 		case err != nil:
-			return r.WithLeftovers(errs.AsError(r.state.Action.String(), r.Resource(), err))
+			return r.Interrupted(ctx, r.WithLeftovers(errs.AsError(r.state.Action.String(), r.Resource(), err)))
 		}
 	}
 	return nil

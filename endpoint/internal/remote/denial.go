@@ -1,0 +1,39 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+)
+
+// denialPause precedes the second attempt at a denied read.
+const denialPause = 2 * time.Second
+
+// JustRead reports whether a read of the private endpoint has succeeded within ConfirmAfter.
+func (e *Endpoint) JustRead() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	recent := func(at time.Time) bool { return time.Since(at) <= e.Service.Client.ConfirmAfter() }
+	return e.snapshot.ReadError == "" && (recent(e.azureAt) || recent(e.checkedAt))
+}
+
+// NoteCheck records that Verify has read the private endpoint, which does not change the snapshot.
+func (e *Endpoint) NoteCheck() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.checkedAt = time.Now()
+}
+
+// PauseAfterDenial takes the error of a read that has just succeeded before. If that error is a denial and the
+// deadline allows, it pauses and returns true, and the caller must read once more. While a new role assignment
+// spreads, some replicas allow a request that others deny (reported).
+func (c *Client) PauseAfterDenial(ctx context.Context, err error) (again bool) {
+	pause := c.Real(denialPause)
+	if !errors.Is(err, failure.ErrPermission) || pipeline.EndsWithin(ctx, 2*pause) {
+		return false
+	}
+	return pipeline.Sleep(ctx, pause) == nil
+}
