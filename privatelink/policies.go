@@ -31,8 +31,6 @@ func policies(options *ClientOptions, guard *endpointPolicy, clock pipeline.Cloc
 	}
 	throttle := pipeline.ThrottlePolicy{Retry: options.Retry, Clock: clock, NewError: runtime.NewResponseError}
 	perRetry = []policy.Policy{
-		// Pauses between azcore's tries at the speed of a simulator server.
-		pipeline.BackoffPolicy{},
 		// Waits after a 429, or returns the pause to a call that does its own waiting.
 		throttle,
 		// Spaces out reads while Azure reports that few are left.
@@ -42,5 +40,5 @@ func policies(options *ClientOptions, guard *endpointPolicy, clock pipeline.Cloc
 		// Drops an overdue change and limits the try. It is last, so that waiting does not count.
 		pipeline.TryPolicy{Timeout: pipeline.TryTimeout(options.Retry.TryTimeout), Overdue: errOverdue},
 	}
-	return slices.Concat(perCall, options.PerCallPolicies), slices.Concat(perRetry, options.PerRetryPolicies)
+	return slices.Concat(perCall, options.PerCallPolicies), slices.Concat(clock.WithBackoff(perRetry), options.PerRetryPolicies)
 }

@@ -91,12 +91,11 @@ func NewClient(cred *Credential, options *ClientOptions) (*Client, error) {
 	if strings.EqualFold(endpoint.String(), defaultEndpoint) {
 		iam = &url.URL{Scheme: "https", Host: iamHost}
 	}
-	signer := signingPolicy{dedicated: newDigestPolicy(cred, endpoint), iam: newDigestPolicy(cred, iam)}
 
 	core := options.ClientOptions
 	core.Transport = pipeline.NewTransport(options.Transport, maxReplySize)
 	core.TracingProvider = pipeline.Tracing(options.TracingProvider)
-	perCall, perRetry := policies(core, signer)
+	perCall, perRetry := policies(core, newDigestPolicy(cred, endpoint, iam))
 	core.Retry.TryTimeout = 0
 	azure, err := azcore.NewClient(moduleName, version.Module, runtime.PipelineOptions{
 		AllowedHeaders:         []string{headerTraceID, headerRateLimit, headerRateRemaining, headerRateReset},

@@ -8,15 +8,13 @@ import (
 
 // policies returns the client's policies in the order in which a request passes them. Between the two lists,
 // azcore retries the request.
-func policies(options policy.ClientOptions, signer signingPolicy) (perCall, perRetry []policy.Policy) {
+func policies(options policy.ClientOptions, signer *digestPolicy) (perCall, perRetry []policy.Policy) {
 	clock := pipeline.ClockOf(options)
 	perCall = []policy.Policy{
 		// Adds the last failure to the error of an ended context.
 		pipeline.CausePolicy{NewError: responseError},
 	}
 	perRetry = []policy.Policy{
-		// Pauses between azcore's tries at the speed of a simulator server.
-		pipeline.BackoffPolicy{},
 		// Keeps azcore from repeating a creation that may have been executed.
 		resendPolicy{},
 		// Waits after a 429 that lacks the headers of the rate limit.
@@ -30,5 +28,5 @@ func policies(options policy.ClientOptions, signer signingPolicy) (perCall, perR
 		// Authenticates with HTTP Digest. It is last, so that its challenge counts as neither a try nor a request.
 		signer,
 	}
-	return perCall, perRetry
+	return perCall, clock.WithBackoff(perRetry)
 }

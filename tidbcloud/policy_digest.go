@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -24,25 +25,13 @@ import (
 // request and raises the nonce count. A 401 brings a new nonce, with which the request is
 // sent once more; the reply to that is final.
 type digestPolicy struct {
-	cred     *Credential
-	endpoint *url.URL
+	cred      *Credential
+	endpoints []*url.URL // of the Dedicated API, then of the IAM API
 	// cnonce returns the client nonce in tests; nil leaves it to the library.
 	cnonce func() string
 
-	mu      sync.Mutex
-	session *digestSession
-}
-
-// signingPolicy keeps a separate Digest session for each host, because a nonce is valid only on the
-// server that issued it.
-type signingPolicy struct{ dedicated, iam *digestPolicy }
-
-// Do implements policy.Policy.
-func (p signingPolicy) Do(req *policy.Request) (*http.Response, error) {
-	if host := req.Raw().URL.Host; host != p.dedicated.endpoint.Host && host == p.iam.endpoint.Host {
-		return p.iam.Do(req)
-	}
-	return p.dedicated.Do(req)
+	mu       sync.Mutex
+	sessions map[string]*digestSession // by host, because a nonce is valid only on the server that issued it
 }
 
 // digestSession is a challenge and the number of requests signed for it.
@@ -51,17 +40,18 @@ type digestSession struct {
 	count     atomic.Int64
 }
 
-func newDigestPolicy(cred *Credential, endpoint *url.URL) *digestPolicy {
-	return &digestPolicy{cred: cred, endpoint: endpoint}
+func newDigestPolicy(cred *Credential, endpoints ...*url.URL) *digestPolicy {
+	return &digestPolicy{cred: cred, endpoints: endpoints, sessions: map[string]*digestSession{}}
 }
 
 // Do implements policy.Policy.
 func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
-	if u := req.Raw().URL; u.Scheme != p.endpoint.Scheme || u.Host != p.endpoint.Host {
-		return nil, &finalError{fmt.Errorf("%w: %s://%s does not match the configured endpoint %s", errNotSent, u.Scheme, u.Host, p.endpoint)}
+	u := req.Raw().URL
+	if !slices.ContainsFunc(p.endpoints, func(e *url.URL) bool { return u.Scheme == e.Scheme && u.Host == e.Host }) {
+		return nil, &finalError{fmt.Errorf("%w: %s://%s does not match the configured endpoint %s", errNotSent, u.Scheme, u.Host, p.endpoints[0])}
 	}
 	p.mu.Lock()
-	session := p.session
+	session := p.sessions[u.Host]
 	p.mu.Unlock()
 
 	resp, err := p.send(req.WithContext(pipeline.With(req.Raw().Context(), pipeline.Call{Expects: isChallenge})), session)
@@ -75,7 +65,7 @@ func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
 	if err := req.RewindBody(); err != nil {
 		return nil, err
 	}
-	return p.send(req, p.adopt(challenge))
+	return p.send(req, p.adopt(u.Host, challenge))
 }
 
 // isChallenge reports whether a response asks for a signature that the policy can provide.
@@ -86,13 +76,13 @@ func isChallenge(resp *http.Response) bool {
 
 // adopt makes challenge the current one and returns its session. A nonce that is already in
 // use keeps its count, because a server may refuse a repeated count.
-func (p *digestPolicy) adopt(challenge *digest.Challenge) *digestSession {
+func (p *digestPolicy) adopt(host string, challenge *digest.Challenge) *digestSession {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.session == nil || p.session.challenge.Nonce != challenge.Nonce {
-		p.session = &digestSession{challenge: challenge}
+	if session := p.sessions[host]; session == nil || session.challenge.Nonce != challenge.Nonce {
+		p.sessions[host] = &digestSession{challenge: challenge}
 	}
-	return p.session
+	return p.sessions[host]
 }
 
 // send signs a copy of req for the session, if there is one, and sends it. The response

@@ -106,8 +106,9 @@ func (c *Client) createConnection(ctx context.Context, name, clusterID, nodeGrou
 	if err != nil {
 		return PrivateEndpointConnection{}, nil, err
 	}
-	op.creates = true
-	connection, resp, err := fetch[PrivateEndpointConnection](ctx, c, op)
+	var connection PrivateEndpointConnection
+	op.creates, op.into = true, &connection
+	resp, err := c.do(ctx, op)
 	if err != nil {
 		if lost(err) {
 			if created, ok := c.findCreated(ctx, clusterID, nodeGroupID, parameters); ok {

@@ -7,7 +7,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
-// delegatedRetryDelay is the RetryDelay with which azcore leaves its pauses to [BackoffPolicy]. azcore
+// delegatedRetryDelay is the RetryDelay with which azcore leaves its pauses to [backoffPolicy]. azcore
 // mistakes a delay of zero for an overflow.
 const delegatedRetryDelay = time.Nanosecond
 
@@ -20,9 +20,16 @@ func (c Clock) retryDelay(option time.Duration) time.Duration {
 	return option
 }
 
-// BackoffPolicy pauses between azcore's tries if the client follows a [Server]. azcore's own delay is fixed
-// when a client is created, before the speed is known. The policy belongs directly after azcore's retry policy.
-type BackoffPolicy struct{}
+// WithBackoff puts the pauses between azcore's tries before the per-retry policies, if c follows a [Server].
+// azcore's own delay is fixed when a client is created, before the speed is known.
+func (c Clock) WithBackoff(perRetry []policy.Policy) []policy.Policy {
+	if _, follows := c.source.(*serverClock); !follows {
+		return perRetry
+	}
+	return append([]policy.Policy{backoffPolicy{}}, perRetry...)
+}
+
+type backoffPolicy struct{}
 
 // backoff is the progress of one call.
 type backoff struct {
@@ -31,7 +38,7 @@ type backoff struct {
 	due      bool // azcore has not paused after the last try
 }
 
-// startBackoff enables [BackoffPolicy] for a call, unless the caller has set a delay.
+// startBackoff enables [backoffPolicy] for a call, unless the caller has set a delay.
 func startBackoff(req *policy.Request, clock Clock, retry policy.RetryOptions) {
 	if retry.RetryDelay == delegatedRetryDelay {
 		req.SetOperationValue(&backoff{throttle: ThrottlePolicy{Retry: retry, Clock: clock}})
@@ -39,7 +46,7 @@ func startBackoff(req *policy.Request, clock Clock, retry policy.RetryOptions) {
 }
 
 // Do implements policy.Policy.
-func (BackoffPolicy) Do(req *policy.Request) (*http.Response, error) {
+func (backoffPolicy) Do(req *policy.Request) (*http.Response, error) {
 	var b *backoff
 	if !req.OperationValue(&b) {
 		return req.Next()

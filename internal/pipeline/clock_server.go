@@ -66,7 +66,7 @@ func (s *Server) ForSignIn(options policy.ClientOptions) policy.ClientOptions {
 		return options
 	}
 	options = s.signIn.attach(options)
-	options.PerRetryPolicies = slices.Concat([]policy.Policy{BackoffPolicy{}}, options.PerRetryPolicies)
+	options.PerRetryPolicies = Clock{s.signIn}.WithBackoff(options.PerRetryPolicies)
 	return options
 }
 

@@ -44,14 +44,9 @@ type transport struct {
 }
 
 // Do implements policy.Transporter.
-func (t transport) Do(req *http.Request) (*http.Response, error) {
-	resp, err := t.send(req)
-	traceResponse(req.Context(), resp)
-	return resp, err
-}
-
-func (t transport) send(req *http.Request) (*http.Response, error) {
-	resp, err := t.inner.Do(req)
+func (t transport) Do(req *http.Request) (resp *http.Response, err error) {
+	defer func() { traceResponse(req.Context(), resp) }()
+	resp, err = t.inner.Do(req)
 	if err != nil {
 		return resp, unanswered(req.Context(), withoutQuery(err))
 	}
