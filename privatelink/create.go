@@ -23,8 +23,9 @@ type BeginCreatePrivateEndpointOptions struct {
 // is the endpoint with its private IP address. The poller does not wait for the service's
 // owner: the connection of the result is usually Pending.
 //
-// Creating an existing endpoint again with the same parameters changes nothing. Azure
-// refuses another location, subnet or service for an existing endpoint. Malformed
+// If the endpoint exists, the call overwrites it. For example, it removes every tag that the parameters
+// omit. To keep an existing endpoint, call [Client.GetPrivateEndpoint] first, and create the endpoint only
+// after [ErrNotFound]. Azure rejects another location, subnet or service for an existing endpoint. Malformed
 // parameters give an error that matches [ErrInvalidArgument] before any request.
 func (c *Client) BeginCreatePrivateEndpoint(ctx context.Context, id PrivateEndpointID, parameters PrivateEndpointParameters, options *BeginCreatePrivateEndpointOptions) (*runtime.Poller[PrivateEndpoint], error) {
 	const op = "create private endpoint"
