@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -18,8 +19,23 @@ func TestConnectionNotesMentionTheCAFile(t *testing.T) {
 		if r := invoke(t, nil, "", append(line, "--ca", "/certs/tidb.pem")...); r.code != exit.Done || !strings.Contains(r.out+r.log, "/certs/tidb.pem") {
 			t.Errorf("%s: %+v", format, r)
 		}
-		if r := invoke(t, nil, "", append(line, "-q")...); strings.Count(r.log, "\n") != 1 { // the note about the simulator
-			t.Errorf("%s with --quiet: %s", format, r.log)
+	}
+}
+
+func TestQuietKeepsOnlyTheWarningsAboutTLS(t *testing.T) {
+	t.Parallel()
+	unenforced := []endpoint.Format{endpoint.FormatMyCLI, endpoint.FormatPyMySQL, endpoint.FormatSQLAlchemy, endpoint.FormatJDBC}
+	for _, format := range endpoint.PossibleFormatValues() {
+		for output, prefix := range map[string]string{"table": "Warning: ", "json": `{"warning":"`} {
+			r := invoke(t, nil, "", "connection-string", "connected", "--simulator", "--format", base.FormatName(format), "-q", "-o", output)
+			_, log, _ := strings.Cut(r.log, "\n") // the note about the simulator
+			ok := log == ""
+			if slices.Contains(unenforced, format) {
+				ok = strings.HasPrefix(log, prefix) && strings.Contains(log, "TLS") && strings.Count(log, "\n") == 1
+			}
+			if !ok {
+				t.Errorf("%s with -o %s: stderr is %q", format, output, log)
+			}
 		}
 	}
 }

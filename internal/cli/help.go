@@ -41,6 +41,36 @@ type helpTable struct {
 	title  string
 	column string // what the terms are, such as "Flag"
 	rows   [][2]string
+	// subtitles divide the rows into groups. The key is the first term of a group.
+	subtitles map[string]string
+}
+
+// commandGroups are the commands in the order of the main help. Any other command follows them.
+var commandGroups = []struct {
+	title string
+	names []string
+}{
+	{"Connect in four steps", []string{"service", "connect", "verify", "accept", "connection-string"}},
+	{"Manage endpoints", []string{"status", "inspect", "plan", "reject", "disconnect", "audit", "fleet", "export"}},
+	{"Other commands", []string{"clusters", "config"}},
+}
+
+// grouped arranges the table of the main help by [commandGroups].
+func grouped(t helpTable) helpTable {
+	var ordered [][2]string
+	t.title, t.subtitles = commandGroups[0].title, map[string]string{}
+	for i, group := range commandGroups {
+		if i > 0 {
+			t.subtitles[group.names[0]] = group.title
+		}
+		for _, name := range group.names {
+			at := slices.IndexFunc(t.rows, func(row [2]string) bool { return row[0] == name })
+			ordered = append(ordered, t.rows[at])
+			t.rows = slices.Delete(t.rows, at, at+1)
+		}
+	}
+	t.rows = append(ordered, t.rows...)
+	return t
 }
 
 // setHelp replaces cobra's help, which prints the whole description before the commands and
@@ -67,10 +97,11 @@ func helpOf(c *cobra.Command) helpPage {
 		page.details = strings.TrimSpace(page.details + "\n\nAliases: " + strings.Join(c.Aliases, ", "))
 	}
 	if c.Name() == "fleet" {
-		page.tables = append(page.tables, helpTable{"Fleet file fields", "Field", fleetcmd.Fields()})
+		page.tables = append(page.tables, helpTable{title: "Fleet file fields", column: "Field", rows: fleetcmd.Fields()})
 	}
 	page.tables = append(page.tables, flagTable("Flags", c.LocalFlags()))
 	if !c.HasParent() {
+		page.commands = grouped(page.commands)
 		environment, codes := helpTable{title: "Environment variables", column: "Variable"}, helpTable{title: "Exit codes", column: "Code"}
 		for _, v := range base.Variables() {
 			environment.rows = append(environment.rows, [2]string{v.Name, v.Meaning})
@@ -149,6 +180,9 @@ func (t helpTable) text(width int) string {
 	newline := "\n" + strings.Repeat(" ", column)
 	text := t.title + ":"
 	for _, row := range t.rows {
+		if subtitle := t.subtitles[row[0]]; subtitle != "" {
+			text += "\n" + subtitle + ":" // without an empty line, so that all commands fit on the first screen
+		}
 		gap := newline
 		if n := column - len("  "+row[0]); n >= 2 {
 			gap = strings.Repeat(" ", n)

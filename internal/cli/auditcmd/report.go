@@ -54,7 +54,7 @@ func auditDocument(fixes fixCommands, audit *endpoint.Audit, endpoints []audited
 	for _, e := range endpoints {
 		fix, state := e.findings[0], string(e.findings[0].State)
 		for _, f := range e.findings {
-			command := fixes.command(f, e)
+			command := fixes.command(f, e, "connect")
 			rows = append(rows, []string{short[e.id], state, string(f.Kind), strings.Join(originsOf(f), ", ")})
 			view.Findings = append(view.Findings, viewFinding(f, command))
 			d.Cells = append(d.Cells, []string{f.EndpointID, state, string(f.Kind), strings.Join(originsOf(f), ","), command})
@@ -66,7 +66,11 @@ func auditDocument(fixes fixCommands, audit *endpoint.Audit, endpoints []audited
 			}
 		}
 		if fix.State != endpoint.StateActive { // no command can tell which working duplicate is in use
-			commands = append(commands, "  "+fixes.command(fix, e))
+			register := "connect"
+			if fix.State == endpoint.StateDiscovered {
+				register = "accept" // it never creates an endpoint
+			}
+			commands = append(commands, "  "+fixes.command(fix, e, register))
 		}
 		if e.disposable() && !slices.Contains(d.Names, e.id) {
 			d.Names = append(d.Names, e.id)

@@ -128,8 +128,8 @@ type fixCommands struct {
 }
 
 // command returns the command line for one finding. The command deletes the endpoint only if it is
-// disposable.
-func (b fixCommands) command(f endpoint.Finding, e auditedEndpoint) string {
+// disposable. register is the command that registers an endpoint.
+func (b fixCommands) command(f endpoint.Finding, e auditedEndpoint, register string) string {
 	disposable := e.disposable() && len(f.SafeToDelete) > 0
 	exists := !slices.Contains([]endpoint.State{endpoint.StateAbsent, endpoint.StateGone, endpoint.StateDeleting, endpoint.StateUnknown}, f.State) // otherwise connect would re-create it
 	if f.NodeGroup == (endpoint.NodeGroupID{}) && disposable {
@@ -137,7 +137,7 @@ func (b fixCommands) command(f endpoint.Finding, e auditedEndpoint) string {
 	}
 	verb := "inspect"
 	if f.Kind == endpoint.FindingKindNotRegistered && f.NodeGroup != (endpoint.NodeGroupID{}) && exists {
-		verb = "connect"
+		verb = register
 	} else if disposable {
 		verb = "disconnect"
 	}

@@ -182,6 +182,9 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 		}
 	}
 	document, err := v.Run(ctx, s, args)
+	if v.Cluster != nil {
+		s.ExplainNodeGroup(ctx, *v.Cluster, err)
+	}
 	s.Progress.Stop()
 	if document != nil {
 		if err := a.Show(ctx, s, document); err != nil && !errors.Is(err, exit.ErrOutputClosed) {
@@ -242,7 +245,7 @@ func (a *App) Print(d *output.Document) error {
 				text += output.Brief(failure.Plain(note), a.Width)
 			}
 		}
-		text = output.Brief(failure.Plain(d.Heading), a.Width) + text
+		text = output.Brief(failure.Plain(d.Heading), a.Width) + text + output.WrappedLines(d.Footer, a.Width)
 	}
 	_, err = io.WriteString(a.Out, text)
 	for _, warning := range d.Warnings {

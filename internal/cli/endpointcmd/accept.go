@@ -56,7 +56,7 @@ checked then, and the host name does not reach the cluster if the address is wro
 		CheckArgs:   o.names.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
 			if s.NoAzure {
-				return o.runWithoutAzure(ctx, s, args[0])
+				return o.runWithoutAzure(ctx, a, s, args[0])
 			}
 			return o.run(ctx, a, s, args[0])
 		},
@@ -82,8 +82,9 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	if o.dryRun {
-		return o.plan(ctx, s, report)
+		return o.plan(ctx, s, report, found.RequestMessage)
 	}
+	announce(s, report.Endpoint, found.RequestMessage)
 	if err := ep.Accept(ctx, nil); err != nil {
 		return nil, err
 	}
@@ -97,6 +98,13 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
 	return d, nil
+}
+
+// announce shows a person which request is about to be accepted or rejected without a prompt.
+func announce(s *session.Session, e endpoint.EndpointSnapshot, message string) {
+	if views.AwaitsDecision(e.Connection.Status) && !s.Progress.Quiet {
+		s.Progress.Above(views.RequestText(e.ID.String(), message))
+	}
 }
 
 // provisioningPause is the time between two verifications of an endpoint that Azure is still creating.
@@ -119,7 +127,7 @@ func (o acceptOptions) verifyWhenProvisioned(ctx context.Context, s *session.Ses
 	}
 }
 
-func (o acceptOptions) runWithoutAzure(ctx context.Context, s *session.Session, text string) (*output.Document, error) {
+func (o acceptOptions) runWithoutAzure(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
 	report, err := o.verify(ctx, s, text)
 	if err != nil {
 		return nil, err
@@ -127,10 +135,17 @@ func (o acceptOptions) runWithoutAzure(ctx context.Context, s *session.Session, 
 	if err := failedChecks(s, report); err != nil {
 		return nil, err
 	}
-	s.Warn(fmt.Sprintf("the IP address %s cannot be checked without Azure. If it is wrong, the host name leads nowhere, and the endpoint must be re-created", o.ip))
-	if o.dryRun {
-		return o.plan(ctx, s, report)
+	warnOfSharedAddress(ctx, s, report, o.ip)
+	if status := report.Endpoint.Connection.Status; status.Acceptable() {
+		s.Warn(fmt.Sprintf("if %s is not the endpoint's IP address, the host name will resolve to another resource or to nothing, and the endpoint must be re-created", o.ip))
+	} else {
+		s.Warn(fmt.Sprintf("the endpoint is already registered (%s), so there is nothing to accept. If its owner has re-created it in Azure, "+
+			"the registration is obsolete. To delete the registration, run: %s", status, commandFor(a, "disconnect", report)))
 	}
+	if o.dryRun {
+		return o.plan(ctx, s, report, "")
+	}
+	announce(s, report.Endpoint, "")
 	e := report.Endpoint
 	if e.Connection, err = s.Registration(report.Service, e).Accept(ctx, o.ip); err != nil {
 		return nil, err
@@ -138,12 +153,12 @@ func (o acceptOptions) runWithoutAzure(ctx context.Context, s *session.Session, 
 	service := s.ConnectedService(ctx, report.Service.NodeGroup, e)
 	d := views.EndpointDocument(service, e)
 	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
-	d.Next = "To find out whether the connection works, ask the endpoint's owner to run the inspect command.\n"
+	d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " + commandFor(a, "connection-string", report) + "\n"
 	return d, nil
 }
 
 // plan returns the steps that remain for a verified endpoint.
-func (o acceptOptions) plan(ctx context.Context, s *session.Session, report *endpoint.Report) (*output.Document, error) {
+func (o acceptOptions) plan(ctx context.Context, s *session.Session, report *endpoint.Report, message string) (*output.Document, error) {
 	p := endpoint.Plan{Service: report.Service, Endpoint: report.Endpoint}
 	switch status := p.Endpoint.Connection.Status; {
 	case status.Acceptable():
@@ -155,7 +170,9 @@ func (o acceptOptions) plan(ctx context.Context, s *session.Session, report *end
 	}
 	target := TargetOf(ctx, s, endpoint.Spec{EndpointID: p.Endpoint.ID}, p)
 	target.PrivateIPAddress = cmp.Or(o.ip, target.PrivateIPAddress)
-	return planDocument(p, target)
+	d, err := planDocument(p, target)
+	views.ShowRequest(d, p.Endpoint, message)
+	return d, err
 }
 
 // failedChecks returns an error for each failed check of a report, with that check's code and remedy.

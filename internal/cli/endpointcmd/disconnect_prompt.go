@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
@@ -56,7 +57,11 @@ func askForApproval(ctx context.Context, a *base.App, s *session.Session, spec e
 	case readErr != nil:
 		return none, readErr
 	}
-	if err := confirm(ctx, a, s, plan, TargetOf(ctx, s, spec, plan), "Delete it?"); err != nil {
+	text := PlanText(plan, TargetOf(ctx, s, spec, plan))
+	if a.Width > 0 && !a.Wide {
+		text = output.Brief(text, a.Width)
+	}
+	if err := confirm(ctx, a, s, plan, text, "Delete it?"); err != nil {
 		return none, err
 	}
 	return pinned(spec, plan.Endpoint), prune.CheckNotRecreated(ctx, s.Azure, instance)
@@ -78,13 +83,10 @@ func pinned(spec endpoint.Spec, shown endpoint.EndpointSnapshot) approval {
 
 // confirm shows a person what would be done, and returns exit.ErrPending unless the
 // answer is yes.
-func confirm(ctx context.Context, a *base.App, s *session.Session, plan endpoint.Plan, target TargetView, question string) error {
+func confirm(ctx context.Context, a *base.App, s *session.Session, plan endpoint.Plan, text, question string) error {
 	s.Progress.Stop()
-	text := PlanText(plan, target)
-	if a.Width > 0 && !a.Wide {
-		text = output.Brief(text, a.Width)
-	}
-	answer, err := a.Ask(ctx, fmt.Sprintf("%s\nThe endpoint's current state is %s. %s [y/N] ", text, endpoint.StateOf(plan.Service, plan.Endpoint), question))
+	state := views.StateText(endpoint.StateOf(plan.Service, plan.Endpoint), plan.Endpoint)
+	answer, err := a.Ask(ctx, fmt.Sprintf("%s\nThe endpoint's current state is %s. %s [y/N] ", text, state, question))
 	if err != nil {
 		return err
 	}

@@ -84,6 +84,9 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				view := d.Data.(views.Report)
 				view.Command = a.Suggestion.Command
 				d.Data = view
+				if view.Command != "" && report.State == endpoint.StateDiscovered { // scripts keep getting connect
+					a.Suggestion = suggestAccept(a, report, w.IP)
+				}
 				d.Warnings = views.NoAddressWarning(report.Endpoint.Connection)
 			}
 			return d, err

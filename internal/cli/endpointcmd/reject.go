@@ -85,22 +85,19 @@ func (o rejectOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	if err := registration.CheckRejectable(e.Connection); err != nil {
 		return nil, err
 	}
-	switch e.Connection.Status {
-	case endpoint.StatusNotRegistered:
+	if e.Connection.Status == endpoint.StatusNotRegistered {
 		return o.nothingToReject(plan, text)
-	case endpoint.StatusDeleting:
-		plan.Actions = []endpoint.Action{endpoint.ActionWaitForUnregistration}
-	default:
-		plan.Actions = []endpoint.Action{endpoint.ActionUnregister, endpoint.ActionWaitForUnregistration}
 	}
-	switch {
-	case o.dryRun:
-		return planDocument(plan, TargetOf(ctx, s, found.Endpoint.Spec(), plan))
-	case !o.yes && plan.Changes():
-		if err := confirm(ctx, a, s, plan, TargetOf(ctx, s, found.Endpoint.Spec(), plan), "Reject it?"); err != nil {
-			return nil, err
-		}
+	review := registrationReview{found: found, question: "Reject it?", effect: "To request access again after a rejection, the owner must re-create the private endpoint."}
+	if o.dryRun {
+		return review.preview(ctx, s)
 	}
+	if o.yes {
+		announce(s, e, found.RequestMessage)
+	} else if err := review.ask(ctx, a, s); err != nil {
+		return nil, err
+	}
+	s.Progress.FullConfirmation = true
 	deleted, err := registration.Reject(ctx, e.Connection)
 	if err != nil {
 		return nil, err

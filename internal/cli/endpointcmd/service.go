@@ -2,6 +2,7 @@ package endpointcmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -45,7 +46,11 @@ The output includes the service's resource ID, status, region and DNS zone.`,
 			if wait {
 				err = service.WaitUntilActive(ctx, nil)
 			}
-			return serviceDocument(service.Snapshot()), err
+			d := serviceDocument(service.Snapshot())
+			if err == nil {
+				d.Warnings = unusableServiceWarning(service.Snapshot())
+			}
+			return d, err
 		},
 	})
 }
@@ -60,4 +65,23 @@ func serviceDocument(s endpoint.ServiceSnapshot) *output.Document {
 		[]string{"DNS zone", s.DNSZone},
 		[]string{"resource ID", s.ResourceID},
 	)
+}
+
+// unusableServiceWarning returns a warning if no endpoint can be created for a service, or else nil.
+func unusableServiceWarning(s endpoint.ServiceSnapshot) []string {
+	found := "the endpoint service is " + s.Status.String()
+	switch {
+	case s.ResourceID == "":
+		found += " and has no resource ID"
+	case s.Status == endpoint.ServiceStatusActive:
+		return nil
+	}
+	remedy := "to wait until the service is ready, add --wait"
+	switch s.Status {
+	case endpoint.ServiceStatusFailed:
+		remedy = fmt.Sprintf("submit a TiDB Cloud support ticket for cluster %s and node group %s", s.NodeGroup.Cluster, s.NodeGroup.ID)
+	case endpoint.ServiceStatusDeleting:
+		remedy = "select another cluster or node group"
+	}
+	return []string{found + "; " + remedy}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -14,7 +15,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/registration"
@@ -69,13 +72,45 @@ fails. With --no-azure, the checks that need Azure are skipped.`,
 		Completions: base.EndpointNames(&o.names, &locate.Properties{}),
 		CheckArgs:   o.names.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
-			report, err := o.verify(ctx, s, args[0])
-			if err == nil && report.OK() && report.Endpoint.Connection.Status.Acceptable() {
-				a.Suggestion = o.suggestAccept(a, report)
-			}
-			return checked(s, report, err)
+			return o.run(ctx, a, s, args[0])
 		},
 	})
+}
+
+func (o verifyOptions) run(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
+	report, err := o.verify(ctx, s, text)
+	if err != nil {
+		return nil, err
+	}
+	status := report.Endpoint.Connection.Status
+	if report.OK() && status.Acceptable() {
+		a.Suggestion = suggestAccept(a, report, o.ip)
+	}
+	if s.NoAzure {
+		warnOfSharedAddress(ctx, s, report, o.ip)
+	}
+	d, err := checked(s, report, nil)
+	if views.AwaitsDecision(status) {
+		views.ShowRequest(d, report.Endpoint, requestMessage(ctx, s, report.Endpoint))
+	}
+	return d, err
+}
+
+// requestMessage reads the request message of an endpoint that was found in Azure. A report does not contain it.
+func requestMessage(ctx context.Context, s *session.Session, e endpoint.EndpointSnapshot) string {
+	if e.ProvisioningState == "" {
+		return ""
+	}
+	azure, err := inventory.Get(ctx, s.Azure, e.ID)
+	if err != nil {
+		s.Warn(fmt.Sprintf("the request message could not be read (error code %s); to see it, run the command again", problem.Code(err)))
+	}
+	for _, c := range azure.Connections {
+		if strings.EqualFold(c.ServiceID, e.ServiceID) {
+			return c.RequestMessage
+		}
+	}
+	return ""
 }
 
 func (o verifyOptions) verify(ctx context.Context, s *session.Session, text string) (*endpoint.Report, error) {
@@ -102,14 +137,20 @@ func (o verifyOptions) verify(ctx context.Context, s *session.Session, text stri
 }
 
 // suggestAccept returns the command that accepts the endpoint of a report.
-func (o verifyOptions) suggestAccept(a *base.App, report *endpoint.Report) base.Suggestion {
-	group := report.Service.NodeGroup
-	line := []string{"accept", report.ResourceID, "--cluster", group.Cluster, "--node-group", group.ID}
-	if o.ip != "" {
-		line = append(line, "--ip", failure.PastedAddress(o.ip))
+func suggestAccept(a *base.App, report *endpoint.Report, ip string) base.Suggestion {
+	var flags []string
+	if ip != "" {
+		flags = []string{"--ip", failure.PastedAddress(ip)}
 	}
+	return base.Suggestion{Purpose: "To accept the endpoint", Command: commandFor(a, "accept", report, flags...)}
+}
+
+// commandFor returns a command line for the endpoint of a report, which works with the credentials of this run.
+func commandFor(a *base.App, command string, report *endpoint.Report, flags ...string) string {
+	group := report.Service.NodeGroup
+	line := append([]string{command, report.ResourceID, "--cluster", group.Cluster, "--node-group", group.ID}, flags...)
 	if a.NoAzure {
 		line = append(line, "--no-azure")
 	}
-	return base.Suggestion{Purpose: "To accept the endpoint", Command: problem.CommandLine(append(line, a.RepeatedFlags()...))}
+	return problem.CommandLine(append(line, a.RepeatedFlags()...))
 }

@@ -55,6 +55,7 @@ type Document struct {
 
 	Warnings []string // printed to stderr in every format
 	FullIDs  bool     // a terminal shows resource IDs in full
+	Footer   string   // follows a table that a terminal has shortened, and is not shortened itself
 
 	Cluster string // ID of the one that a terminal names above all; "" for none
 	Heading string // which names it

@@ -181,6 +181,9 @@ func groupAndName(id string) string {
 	return id
 }
 
+// Unverified is how text shows the state of an Active registration if Azure was skipped.
+const Unverified = "Active (unverified)"
+
 // colored returns a state in green if the connection works, in yellow if it is in progress or not
 // set up, and in red otherwise.
 func colored(state string) string {
@@ -188,7 +191,7 @@ func colored(state string) string {
 	switch endpoint.State(state) {
 	case endpoint.StateActive, "ACTIVE":
 		color = "32"
-	case "Pending", "Discovered", "Creating", "Deleting", endpoint.StateUnregistered, endpoint.StateAbsent, endpoint.StateUnknown, endpoint.StatePaused, "PAUSED":
+	case "Pending", "Discovered", "Creating", "Deleting", endpoint.StateUnregistered, endpoint.StateAbsent, endpoint.StateUnknown, Unverified, endpoint.StatePaused, "PAUSED":
 		color = "33"
 	}
 	return "\x1b[" + color + "m" + state + "\x1b[0m"

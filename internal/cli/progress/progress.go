@@ -29,6 +29,8 @@ type Display struct {
 	start time.Time
 	// TallyStep labels the lines of the tally.
 	TallyStep string
+	// FullConfirmation means that a confirmation of this command never ends early.
+	FullConfirmation bool
 
 	mu     sync.Mutex
 	last   string // what is waited for
@@ -65,7 +67,7 @@ func (p *Display) Event(e endpoint.Event) {
 	if e.Attempt > 1 {
 		state += fmt.Sprintf(", attempt %d", e.Attempt)
 	}
-	if details := slices.DeleteFunc([]string{e.Message, expectedWait(e)}, locate.Blank); len(details) > 0 {
+	if details := slices.DeleteFunc([]string{e.Message, p.expectedWait(e)}, locate.Blank); len(details) > 0 {
 		state += " (" + strings.Join(details, "; ") + ")"
 	}
 	if p.Named {
@@ -79,8 +81,10 @@ func (p *Display) Paused(pause pipeline.Pause) { p.Print("retry", pause.String()
 
 // expectedWait says how long the wait that begins with an event usually takes, or returns "". The
 // times of TiDB Cloud are documented, and those of Azure are recorded.
-func expectedWait(e endpoint.Event) string {
+func (p *Display) expectedWait(e endpoint.Event) string {
 	switch {
+	case e.Step == endpoint.StepConfirm && p.FullConfirmation:
+		return "takes 2 minutes"
 	case e.Step == endpoint.StepConfirm:
 		return "usually takes 10 seconds to 2 minutes"
 	case e.Message != "":

@@ -108,3 +108,31 @@ func (s *Session) NodeGroupID(ctx context.Context, group endpoint.NodeGroupID) s
 	}
 	return ""
 }
+
+// ExplainNodeGroup lists the cluster's node groups in the remedy of err, if err reports that TiDB Cloud has not
+// found something and the cluster lacks the selected node group. No command lists node groups.
+func (s *Session) ExplainNodeGroup(ctx context.Context, n locate.Names, err error) {
+	var fault *endpoint.Error
+	if !errors.As(err, &fault) || fault.Origin != endpoint.OriginTiDBCloud || fault.Code() != endpoint.CodeNotFound {
+		return
+	}
+	selected, err := n.NodeGroupID(s.Defaults)
+	if err != nil || selected.ID == "" {
+		return
+	}
+	cluster, err := s.Organization().Cluster(ctx, selected.Cluster)
+	if err != nil {
+		return // the remedy already covers a missing cluster
+	}
+	groups, err := inventory.NodeGroups(ctx, s.TiDB, cluster)
+	var labels []string
+	for _, g := range groups {
+		if g.TidbNodeGroupID == selected.ID {
+			return
+		}
+		labels = append(labels, LabelOf(g.DisplayName, g.TidbNodeGroupID))
+	}
+	if err == nil && len(labels) > 0 {
+		fault.Remedy = "pass the ID of one of the cluster's node groups with --node-group: " + strings.Join(labels, ", ")
+	}
+}

@@ -9,9 +9,23 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
+// plaintextWarning returns a warning if a client of the format can connect without TLS, or else nil.
+func plaintextWarning(format endpoint.Format) []string {
+	const risk = " If TLS is not enforced, a server that impersonates the cluster can turn off encryption and read your password and queries."
+	switch format {
+	case endpoint.FormatMyCLI:
+		return []string{"mycli does not enforce TLS." + risk + " For a client that enforces TLS, use --format " +
+			base.FormatName(endpoint.FormatMySQLCLI) + " or " + base.FormatName(endpoint.FormatMariaDBCLI) + "."}
+	case endpoint.FormatPyMySQL, endpoint.FormatSQLAlchemy:
+		return []string{"PyMySQL enforces TLS only in version 1.2.0 and later, and Debian 12 ships 1.0.2." + risk}
+	case endpoint.FormatJDBC:
+		return []string{"this URL is for MySQL Connector/J. MariaDB Connector/J 2.7 and earlier also accept the URL, but those versions do not use TLS unless you add &useSsl=true."}
+	}
+	return nil
+}
+
 // connectionNotes returns setup advice for a connection string: where to put the CA certificate,
-// whether the client enforces TLS, and how to keep a pool working when Azure drops idle
-// connections.
+// and how to keep a pool working when Azure drops idle connections.
 func connectionNotes(ctx context.Context, m base.Machine, format endpoint.Format, host, ca string) string {
 	if ca == "" {
 		ca = "ca.pem"
@@ -29,8 +43,6 @@ func connectionNotes(ctx context.Context, m base.Machine, format endpoint.Format
 		if m.InstalledClient(ctx) == base.ClientOracle {
 			return "Oracle's MySQL client is installed on this machine and does not support these options. Use --format " + base.FormatName(endpoint.FormatMySQLCLI) + ".\n"
 		}
-	case endpoint.FormatMyCLI:
-		return "Warning: mycli does not enforce TLS. " + noteInClear + "For a client that enforces TLS, use --format " + base.FormatName(endpoint.FormatMySQLCLI) + " or " + base.FormatName(endpoint.FormatMariaDBCLI) + ".\n"
 	case endpoint.FormatGoDriver:
 		return fmt.Sprintf(`Register the TLS configuration before you call sql.Open:
   ca, err := os.ReadFile(%q)
@@ -44,7 +56,6 @@ To scan DATE and DATETIME columns into time.Time, as GORM does, append &parseTim
 		return fmt.Sprintf(`Import the CA certificate into your trust store:
   keytool -importcert -noprompt -alias tidb -file %s -keystore TRUST_STORE
 Azure drops idle connections. With HikariCP, set keepaliveTime=120000.
-This URL is for MySQL Connector/J. MariaDB Connector/J 2.7 and earlier also accept the URL, but those versions do not use TLS unless you add &useSsl=true.
 `, problem.Quoted(ca))
 	case endpoint.FormatPython:
 		return "This code requires mysqlclient 2.2 or later. The python3-mysqldb package in Debian 12 is too old, so on Debian 12 use --format " + base.FormatName(endpoint.FormatPyMySQL) + ".\n" + notePython
@@ -54,14 +65,11 @@ With the MariaDB adapter of Prisma 7, also set NODE_EXTRA_CA_CERTS to that path.
 Azure drops idle connections. Append &keepAliveDelay=60000 for that adapter, or else &max_idle_connection_lifetime=180.
 `
 	case endpoint.FormatPyMySQL, endpoint.FormatSQLAlchemy:
-		return "Warning: PyMySQL enforces TLS only in version 1.2.0 and later, and Debian 12 ships 1.0.2. " + noteInClear + notePython
+		return notePython
 	case endpoint.FormatNodeJS:
 		return "Azure drops idle connections. With mysql.createPool, set idleTimeout: 60000 and keep maxIdle below connectionLimit.\n"
 	}
 	return ""
 }
-
-// noteInClear explains the risk of a client that does not enforce TLS.
-const noteInClear = "If TLS is not enforced, a server that impersonates the cluster can turn off encryption and read your password and queries.\n"
 
 const notePython = "Azure drops idle connections. With SQLAlchemy, set pool_pre_ping=True and pool_recycle=180.\n"

@@ -92,7 +92,10 @@ because command-line arguments are visible in the process list.`,
 			"# Try it on the simulator, without an account", "connection-string connected --simulator",
 			"# Specify the user and database, using the simulator", "connection-string connected --simulator --format go --user app --database shop",
 		},
-		Flags:       f.register,
+		Flags: func(flags *pflag.FlagSet) {
+			f.register(flags)
+			a.NoAzureFlag(flags)
+		},
 		Check:       f.check,
 		Cluster:     &f.Names,
 		Completions: base.EndpointNames(&f.Names, &locate.Properties{}),
@@ -118,7 +121,7 @@ because command-line arguments are visible in the process list.`,
 			}
 			at := ep.Snapshot().Connection
 			view := stringView{base.FormatName(format), text, at.Host, at.Port, cmp.Or(f.user, "root"), cmp.Or(f.database, "test"), tlsView{at.Host, cmp.Or(f.ca, "ca.pem")}}
-			return &output.Document{Data: view, Table: func(w io.Writer) { fmt.Fprintln(w, text) }, Cells: [][]string{{text}}, Names: []string{cmp.Or(ep.Snapshot().ID.String(), at.EndpointID)}, Whole: true, Warnings: warnings}, nil
+			return &output.Document{Data: view, Table: func(w io.Writer) { fmt.Fprintln(w, text) }, Cells: [][]string{{text}}, Names: []string{cmp.Or(ep.Snapshot().ID.String(), at.EndpointID)}, Whole: true, Warnings: append(warnings, plaintextWarning(format)...)}, nil
 		},
 	})
 	base.Complete(c, "format", slugs())

@@ -37,7 +37,7 @@ The "status" field is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
 Active. The exit code is 1 if none of the endpoints can be read. With --no-azure, the state is also
-Unknown instead of Active, but the command succeeds.`,
+Unknown, which tables show as "Active (unverified)", but the command succeeds.`,
 		SuggestFor: []string{"list", "ls", "get", "show", "describe"},
 		Examples: []string{
 			"# List the endpoints of the cluster named prod", "status --cluster prod",
@@ -111,6 +111,7 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	}
 	service, e := found.Service, found.Endpoint.Snapshot()
 	d := views.EndpointDocument(service, e)
+	views.ShowRequest(d, e, found.RequestMessage)
 	if endpoint.StateOf(service, e) == endpoint.StateOtherService {
 		d.Warnings = []string{belongsElsewhere(ctx, a, s, service, e)}
 	}
@@ -128,6 +129,7 @@ func showWithoutAzure(ctx context.Context, s *session.Session, found endpoint.Li
 		e.Connection, err = s.Registration(service, e).WaitUntilActive(ctx, e.Connection)
 	}
 	d := views.EndpointDocument(service, e)
+	views.ShowRequest(d, e, found.RequestMessage)
 	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
 	if wait && err == nil && views.Paused(service.ClusterState) {
 		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: the cluster is "+string(service.ClusterState)))

@@ -97,6 +97,8 @@ func (l listing) read(ctx context.Context, s *session.Session) (*output.Document
 	switch {
 	case total == 0 && l.options.SubscriptionID+l.options.ResourceGroupName != "":
 		d.Next = "No endpoints are in the selected subscription or resource group.\n"
+	case total == 0 && s.NoAzure:
+		d.Next = "No endpoints were found. To request one, send the output of '" + problem.Program + " service' to the owner of the Azure network.\n"
 	case total == 0 && !allClusters:
 		d.Next = "No endpoints were found. To create one, run '" + problem.Program + " connect NAME'.\n"
 	case len(all) == 0 && l.brokenOnly:

@@ -2,6 +2,7 @@ package statuscmd
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
@@ -44,10 +45,18 @@ func listDocument(all []endpoint.Listed, withClusterColumn bool) *output.Documen
 	short, clusters := output.ShortNames(d.Names), clusterLabels(view.Endpoints)
 	piped, screen := [][]string{{"CLUSTER", "STATUS", "ADDRESS", "HOST", "ENDPOINT"}}, [][]string{{"CLUSTER", "ENDPOINT", "STATE", "ADDRESS", "HOST"}}
 	var reasons output.Explanations
-	for _, e := range view.Endpoints {
+	var cells [][]string
+	var requests strings.Builder
+	for i, e := range view.Endpoints {
 		host := views.HostAndPort(endpoint.Connection{Host: e.Host, Port: e.Port})
-		piped = append(piped, []string{e.Cluster, e.State, e.PrivateIPAddress, host, e.ID})
-		screen = append(screen, []string{clusters[e.Cluster], short[e.ID], e.State, e.PrivateIPAddress, host})
+		state := views.StateText(all[i].State, all[i].Endpoint.Snapshot())
+		cells = append(cells, []string{e.Cluster, e.State, e.PrivateIPAddress, host, e.ID})
+		// Scripts split piped lines at spaces.
+		piped = append(piped, []string{e.Cluster, strings.ReplaceAll(state, " ", ""), e.PrivateIPAddress, host, e.ID})
+		screen = append(screen, []string{clusters[e.Cluster], short[e.ID], state, e.PrivateIPAddress, host})
+		if endpoint.Status(e.Status) == endpoint.StatusDiscovered {
+			requests.WriteString("\n" + views.RequestText(e.ID, all[i].RequestMessage))
+		}
 		if e.Reason != "" && e.State != string(endpoint.StateUnknown) && e.State != endpoint.Status(e.Status).String() {
 			reasons.Add(short[e.ID], e.Reason)
 		}
@@ -56,8 +65,12 @@ func listDocument(all []endpoint.Listed, withClusterColumn bool) *output.Documen
 		for i := range piped {
 			piped[i], screen[i] = piped[i][1:], screen[i][1:]
 		}
+		for i := range cells {
+			cells[i] = cells[i][1:]
+		}
 	}
-	d.Tabulate(piped).Rows, d.Notes = screen, reasons.Lines()
+	d.Tabulate(piped)
+	d.Rows, d.Cells, d.Notes, d.Footer = screen, cells, reasons.Lines(), requests.String()
 	return d
 }
 

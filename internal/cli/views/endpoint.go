@@ -6,7 +6,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // Endpoint is a private endpoint as programs get it. Status is TiDB Cloud's, ""
@@ -45,7 +44,7 @@ func NewEndpoint(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) 
 func EndpointDocument(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) *output.Document {
 	view := NewEndpoint(service, e)
 	inAzure := cmp.Or(string(e.ProvisioningState), "not there")
-	if e.ReadError == failure.AzureSkipped {
+	if azureSkipped(e) {
 		inAzure, view.PrivateIPAddress = "not checked", e.Connection.PrivateIPAddress
 	}
 	rows := [][]string{
@@ -66,6 +65,10 @@ func EndpointDocument(service endpoint.ServiceSnapshot, e endpoint.EndpointSnaps
 		rows = append(rows, []string{"reason", view.Reason})
 	}
 	d := &output.Document{Data: view, Names: []string{view.ID}, Cluster: view.Cluster}
+	if azureSkipped(e) {
+		d.List(registrationRows(view, e)...).Cells = rows
+		return d
+	}
 	return d.List(rows...)
 }
 

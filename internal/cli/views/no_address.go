@@ -20,5 +20,5 @@ func NoAddressWarning(connections ...endpoint.Connection) []string {
 		return nil
 	}
 	return []string{"TiDB Cloud has no DNS record for an endpoint that is registered without an IP address: " + strings.Join(names, ", ") +
-		". Unless you have your own DNS record, register the endpoint again with the disconnect and connect commands, which interrupts its traffic and changes its host name"}
+		". Unless you have your own DNS record, disconnect the endpoint and register it with its IP address, which interrupts its traffic and changes its host name"}
 }

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"io"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -47,7 +48,9 @@ func ReportDocument(r *endpoint.Report) (_ *output.Document, err error) {
 		err = exit.ErrPending
 	}
 	d := &output.Document{Data: viewReport(*r), Table: output.WriteText(r)}
-	if properties := r.Properties(); r.Service != (endpoint.ServiceSnapshot{}) || r.Endpoint != (endpoint.EndpointSnapshot{}) {
+	if azureSkipped(r.Endpoint) {
+		d.Table = func(w io.Writer) { _, _ = io.WriteString(w, checksText(*r)) }
+	} else if properties := r.Properties(); r.Service != (endpoint.ServiceSnapshot{}) || r.Endpoint != (endpoint.EndpointSnapshot{}) {
 		d.Title, d.Rows = r.ResourceID, [][]string{{"property", "Azure", "TiDB Cloud", "DNS"}}
 		for _, p := range properties {
 			d.Rows = append(d.Rows, []string{p.Name, p.Azure, p.TiDBCloud, p.DNS})

@@ -22,6 +22,9 @@ func TargetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.
 // OutageWarning returns a warning if an endpoint that needs no further step does not work, as when
 // its cluster is paused.
 func OutageWarning(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) []string {
+	if azureSkipped(e) {
+		return PausedWarning(service)
+	}
 	if reason := ReasonAt(service, e); reason != "" {
 		return []string{"applications cannot connect: " + reason}
 	}
