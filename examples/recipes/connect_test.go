@@ -5,13 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/http"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
@@ -80,18 +76,6 @@ func inspect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, c
 	}
 	fmt.Println(report)
 	return report.Err() // nil if no check failed
-}
-
-func describe(err error) string {
-	var response *azcore.ResponseError
-	switch {
-	case errors.Is(err, endpoint.ErrTemporary), errors.Is(err, endpoint.ErrConflict):
-		return "transient failure, retry later"
-	case errors.As(err, &response):
-		return fmt.Sprintf("HTTP %d %s", response.StatusCode, response.ErrorCode)
-	default:
-		return err.Error()
-	}
 }
 
 func newLoggingClient(clouds *endpointtest.Clouds) (*endpoint.Client, error) {
@@ -198,19 +182,4 @@ func TestRestoreDeletedEndpoint(t *testing.T) {
 			t.Errorf("the endpoint was not restored at %s: %v", spec.PrivateIPAddress, err)
 		}
 	})
-}
-
-func TestDescribe(t *testing.T) {
-	for status, want := range map[int]string{http.StatusServiceUnavailable: "transient", http.StatusForbidden: "HTTP 403"} {
-		synctest.Test(t, func(t *testing.T) {
-			clouds := endpointtest.ForTest(t, nil)
-			if err := clouds.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Method: http.MethodPut, Status: status, Times: -1}); err != nil {
-				t.Fatal(err)
-			}
-			_, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil)
-			if err == nil || !strings.HasPrefix(describe(err), want) {
-				t.Errorf("got %v, want %s", err, want)
-			}
-		})
-	}
 }

@@ -113,19 +113,6 @@ func TestRotateClientSecret(t *testing.T) {
 	})
 }
 
-// connectSubnets creates an endpoint named tidb in the subscription and resource group of each subnet.
-func connectSubnets(ctx context.Context, client *endpoint.Client, clusterID string, subnetIDs []string) error {
-	var errs []error
-	for _, subnetID := range subnetIDs {
-		spec, err := endpoint.ParseSpec(clusterID, subnetID, "tidb")
-		if err == nil {
-			_, err = client.Connect(ctx, spec, nil)
-		}
-		errs = append(errs, err)
-	}
-	return errors.Join(errs...)
-}
-
 func TestSeveralSubscriptions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clouds := endpointtest.ForTest(t, nil)
@@ -135,7 +122,15 @@ func TestSeveralSubscriptions(t *testing.T) {
 			sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: sim.AddSubscription(simulator.AzureRoleReader)}),
 			sim.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: sim.AddSubscription(simulator.AzureRoleOwner)}),
 		}
-		err := connectSubnets(t.Context(), clouds.Client, clouds.Spec.NodeGroup.Cluster, subnets)
+		var specs []endpoint.Spec
+		for _, subnet := range subnets {
+			spec, err := endpoint.ParseSpec(clouds.Spec.NodeGroup.Cluster, subnet, "tidb")
+			if err != nil {
+				t.Fatal(err)
+			}
+			specs = append(specs, spec)
+		}
+		err := connectAll(t.Context(), clouds.Client, specs)
 		if n := len(sim.Snapshot().PrivateEndpoints); n != 2 || !errors.Is(err, endpoint.ErrPermission) {
 			t.Errorf("got %d endpoints and %v, want 2 and ErrPermission for the read-only subscription", n, err)
 		}

@@ -175,8 +175,8 @@ func TestLock(t *testing.T) {
 		if _, err := clouds.Simulator.AddLock(clouds.Spec.ID().String(), simulator.LockLevelCanNotDelete); err != nil {
 			t.Fatal(err)
 		}
-		if err := clouds.Client.Disconnect(t.Context(), clouds.Spec, nil); err == nil {
-			t.Error("Disconnect ignored the lock")
+		if err := clouds.Client.Disconnect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrLocked) {
+			t.Errorf("got %v, want ErrLocked", err)
 		}
 		wantActive(t, clouds)
 	})

@@ -53,7 +53,6 @@ var prerequisites = map[string]string{
 	"docs/guides/connect-application.md": connectOrders,
 	"docs/guides/delete.md":              connectOrders,
 	"docs/guides/audit.md":               connectOrders,
-	"docs/guides/dns.md":                 connectOrders,
 	"docs/guides/monitor.md":             connectOrders,
 	"docs/troubleshooting.md":            connectOrders,
 	"docs/guides/adopt-endpoint.md": `curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"PUT","path":"ENDPOINT_ID?api-version=2024-05-01","body":{"location":"eastus2",` +
