@@ -128,7 +128,7 @@ func (v variables) url(name string, plain plainHTTPPolicy) (string, error) {
 // unquoted removes a pair of quotes, which docker run --env-file keeps. It leaves a single quote in
 // place, because a client secret may contain punctuation.
 func unquoted(s string) string {
-	if len(s) > 2 && (s[0] == '"' || s[0] == '\'') && s[len(s)-1] == s[0] {
+	if len(s) > 2 && strings.ContainsAny(s[:1], `"'`) && s[len(s)-1] == s[0] {
 		return s[1 : len(s)-1]
 	}
 	return s
@@ -141,11 +141,13 @@ func (v variables) azureCredential(options azcore.ClientOptions, disableDiscover
 	options.APIVersion = ""
 	tenant, client, secret := v.get(envTenant), v.get(envClient), unquoted(strings.TrimSpace(v(envClientSecret)))
 	types := cmp.Or(v.get(envCredentialTypes), "prod")
-	usesSecret := tenant != "" && client != "" && secret != "" && (strings.EqualFold(types, "prod") || strings.EqualFold(types, "EnvironmentCredential"))
+	complete := tenant != "" && client != "" && secret != ""
+	usesSecret := complete && (strings.EqualFold(types, "prod") || strings.EqualFold(types, "EnvironmentCredential"))
 	if usesSecret { // other credentials can call a real service besides the authority, such as a managed identity
 		options = server.ForSignIn(options)
 	}
-	if usesSecret && (tenant != os.Getenv(envTenant) || client != os.Getenv(envClient) || secret != os.Getenv(envClientSecret)) {
+	misread := tenant != os.Getenv(envTenant) || client != os.Getenv(envClient) || secret != os.Getenv(envClientSecret)
+	if usesSecret && misread {
 		credential, err = azidentity.NewClientSecretCredential(tenant, client, secret,
 			&azidentity.ClientSecretCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: disableDiscovery})
 	} else {

@@ -32,7 +32,9 @@ func (o Options) simulator() (*simulator.Simulator, error) {
 func (o Options) cluster(sim *simulator.Simulator) (ids simulator.ClusterIDs, regionID string, err error) {
 	fits := func(want, found string) bool { return want == "" || want == found }
 	for _, c := range sim.Snapshot().Clusters {
-		if c.State != "DELETING" && fits(strings.TrimSpace(o.Cluster.ID), c.ID) && fits(o.Cluster.DisplayName, c.DisplayName) && fits(regionname.ID(o.Cluster.RegionID), c.RegionID) && fits(o.Cluster.ProjectID, c.ProjectID) {
+		nameFits := fits(strings.TrimSpace(o.Cluster.ID), c.ID) && fits(o.Cluster.DisplayName, c.DisplayName)
+		placeFits := fits(regionname.ID(o.Cluster.RegionID), c.RegionID) && fits(o.Cluster.ProjectID, c.ProjectID)
+		if nameFits && placeFits && c.State != "DELETING" {
 			group := c.NodeGroups[0] // the default one, which no cluster is without
 			return simulator.ClusterIDs{ClusterID: c.ID, NodeGroupID: group.ID, ServiceID: group.ServiceID}, c.RegionID, nil
 		}

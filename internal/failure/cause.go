@@ -21,7 +21,7 @@ func AlsoMatching(err, other error) error {
 // Ended returns err for a call whose context has ended with the error ended. The result has the text and the
 // code of err, and also matches [ErrInterrupted] and ended. If either argument is nil, Ended returns err.
 func Ended(err, ended error) error {
-	if err == nil || ended == nil || errors.Is(err, ErrInterrupted) && errors.Is(err, ended) {
+	if marked := errors.Is(err, ErrInterrupted) && errors.Is(err, ended); marked || err == nil || ended == nil {
 		return err
 	}
 	typed, ok := err.(*Error)

@@ -50,7 +50,10 @@ func (c Code) Error() string { return string(c) }
 
 // Is reports whether target is a sentinel that every error with this code matches.
 func (c Code) Is(target error) bool {
-	return target != nil && target == c.sentinel() || c == CodeRateLimited && target == ErrTemporary
+	if c == CodeRateLimited && target == ErrTemporary {
+		return true
+	}
+	return target != nil && target == c.sentinel()
 }
 
 // sentinel returns nil for a code that this release does not know.

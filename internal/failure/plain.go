@@ -21,7 +21,7 @@ func Plain(s string) string {
 // a value.
 func Pasted(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool {
-		return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) || unicode.IsControl(r) || strings.ContainsRune("\"'`\u2018\u2019\u201c\u201d", r)
+		return unicode.IsSpace(r) || unicode.In(r, unicode.Cf, unicode.Cc) || strings.ContainsRune("\"'`\u2018\u2019\u201c\u201d", r)
 	})
 }
 

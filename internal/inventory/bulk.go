@@ -96,7 +96,8 @@ func (b *Bulk) Find(ctx context.Context, id privatelink.PrivateEndpointID) (_ In
 
 // complete reports whether a list entry has everything that a read by ID would return.
 func (b *Bulk) complete(e Instance) bool {
-	return e.ProvisioningState != "" && Identifiable(e.PrivateEndpoint) && (b.detail == WithoutAddresses || e.PrivateIPAddress != "")
+	lacksAddress := b.detail != WithoutAddresses && e.PrivateIPAddress == ""
+	return e.ProvisioningState != "" && Identifiable(e.PrivateEndpoint) && !lacksAddress
 }
 
 // Identifiable reports whether a response has the properties that distinguish an endpoint from another with

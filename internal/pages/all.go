@@ -29,7 +29,7 @@ func All[Page, Entry any](ctx context.Context, newPager func() *runtime.Pager[Pa
 		}
 		current = distinct(current, key) // an insertion repeats an entry on the next page
 		joined := distinct(slices.Concat(current, previous), key)
-		if err != nil || pass == maxPasses || pass > 1 && len(joined) == len(current) {
+		if stable := pass > 1 && len(joined) == len(current); stable || err != nil || pass == maxPasses {
 			return joined, err
 		}
 		previous = current

@@ -110,7 +110,7 @@ func countValues(text []byte) (n int) {
 		text = text[size:]
 		next, _ := utf8.DecodeRune(text)
 		switch {
-		case c == '[', c == '{', !inValue && unicode.IsSpace(next) && (c == '-' || c == '?' || c == ':'):
+		case c == '[', c == '{', !inValue && unicode.IsSpace(next) && strings.ContainsRune("-?:", c):
 			n, inValue = n+1, false
 		case c == ',':
 			if !afterColon {

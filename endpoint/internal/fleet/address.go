@@ -9,16 +9,18 @@ func (f *scheduler) addressLeaves(m *member) bool {
 		return false
 	}
 	for _, other := range f.members {
-		if other.Removing && !other.Resting && other.Spec().SubnetID.Equal(m.Spec().SubnetID) && other.holds(m.Spec().PrivateIPAddress) {
+		if other.Removing && !other.Resting && other.holdsAddressOf(m) {
 			return true
 		}
 	}
 	return false
 }
 
-// holds reports whether the member has an IP address. It is safe to call during the member's step.
-func (m *member) holds(address string) bool {
-	return m.Spec().PrivateIPAddress == address || m.Address == address
+// holdsAddressOf reports whether m has the static IP address of another member. It is safe to call during m's step.
+func (m *member) holdsAddressOf(other *member) bool {
+	address := other.Spec().PrivateIPAddress
+	same := m.Spec().PrivateIPAddress == address || m.Address == address
+	return address != "" && same && m.Spec().SubnetID.Equal(other.Spec().SubnetID)
 }
 
 // releaseAddress restarts the members that failed because the removed member had their IP address.
@@ -27,8 +29,7 @@ func (f *scheduler) releaseAddress(gone *member) {
 		return
 	}
 	for _, m := range f.members {
-		if m.Resting && !m.Removing && m.err != nil && m.Spec().PrivateIPAddress != "" &&
-			gone.Spec().SubnetID.Equal(m.Spec().SubnetID) && gone.holds(m.Spec().PrivateIPAddress) {
+		if failed := m.Resting && m.err != nil; failed && !m.Removing && gone.holdsAddressOf(m) {
 			f.retryAddress(m, time.Now())
 		}
 	}

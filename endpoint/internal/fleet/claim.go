@@ -32,7 +32,7 @@ func (m *member) updateClaim() {
 // olderMatch returns an older spec that describes the endpoint that a removal has rejected, or nil, and
 // the ledger to continue with.
 func (m *member) olderMatch() (*model.Spec, owner.Ledger) {
-	if !m.Removing || m.Cleanup || !errors.Is(m.err, failure.ErrMismatch) {
+	if !m.removalMismatched() {
 		return nil, nil
 	}
 	if m.fallback != nil && m.Situation().Verdict(*m.fallback).Described() {
@@ -41,7 +41,7 @@ func (m *member) olderMatch() (*model.Spec, owner.Ledger) {
 	for i, o := range m.owned {
 		spec := o.FullSpec()
 		spec.CustomNetworkInterfaceName = o.RemovalSpec(m.Spec()).CustomNetworkInterfaceName
-		if i > 0 && !o.Cleanup && o.AtGroupOf(m.Spec()) && m.Situation().Verdict(spec).Described() {
+		if older := i > 0 && !o.Cleanup; older && o.AtGroupOf(m.Spec()) && m.Situation().Verdict(spec).Described() {
 			return &spec, append(owner.Ledger{o}, m.owned.Elsewhere(m.Spec())...)
 		}
 	}
@@ -50,8 +50,10 @@ func (m *member) olderMatch() (*model.Spec, owner.Ledger) {
 
 // rejectedRemoval reports whether a removal has found only somebody else's endpoint. Only LookNow
 // retries it. Otherwise it could delete that endpoint's registration or successor long afterward.
-func (m *member) rejectedRemoval() bool {
-	return m.Resting && m.Removing && !m.Cleanup && errors.Is(m.err, failure.ErrMismatch)
+func (m *member) rejectedRemoval() bool { return m.Resting && m.removalMismatched() }
+
+func (m *member) removalMismatched() bool {
+	return m.Removing && !m.Cleanup && errors.Is(m.err, failure.ErrMismatch)
 }
 
 // withFormerRegistrations adds to the error of a removal the node groups that it has not cleaned up.

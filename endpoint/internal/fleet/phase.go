@@ -25,20 +25,27 @@ func (p *phase) reach(next phase, condition bool) {
 // leaving reports whether the deletion of a member has begun and is under way. A step whose result
 // was lost may have begun it, so what the clouds show counts too.
 func (m *member) leaving() bool {
-	if m.Resting || !m.Removing {
-		return !m.Resting && (m.State().MidReplacement() || m.canceledTooLate() || m.needsCleanup())
+	switch {
+	case m.Resting:
+		return false
+	case m.Removing:
+		return m.Cleanup || m.mayHaveDeleted()
 	}
-	return m.Cleanup || m.mayHaveDeleted()
+	return m.State().MidReplacement() || m.canceledTooLate() || m.needsCleanup()
 }
 
 // needsCleanup reports whether a member that connects has a registration to delete at a former node group.
 func (m *member) needsCleanup() bool {
-	return len(m.owned.Elsewhere(m.Spec())) > 0 && (len(m.owned) > 1 || m.owned[0].Cleanup || m.snapshot().ProvisioningState == "")
+	if len(m.owned.Elsewhere(m.Spec())) == 0 {
+		return false
+	}
+	return len(m.owned) > 1 || m.owned[0].Cleanup || m.snapshot().ProvisioningState == ""
 }
 
 // mayHaveDeleted reports whether a removal may have deleted something.
 func (m *member) mayHaveDeleted() bool {
 	e := m.snapshot()
 	shown := e.ProvisioningState == privatelink.ProvisioningStateDeleting || e.Connection.Status == model.StatusDeleting || e.OnlyRegistered()
-	return m.phase >= touched || m.State().Changed() || m.Started() && shown
+	recorded := m.phase >= touched || m.State().Changed()
+	return recorded || m.Started() && shown
 }

@@ -32,7 +32,8 @@ func (q *members) Pop() any {
 }
 
 func (f *scheduler) enqueue(m *member, due time.Time) {
-	if m.Due = due; (m.registers() || m.Started() && m.Action() == model.ActionDeleteEndpoint) && !due.After(time.Now()) {
+	m.Due = due
+	if deletes := m.Started() && m.Action() == model.ActionDeleteEndpoint; (m.registers() || deletes) && !due.After(time.Now()) {
 		// These go before all reads, while their decisions are recent. The heap orders them by
 		// node group, whose members share the requests that precede a change.
 		m.Due = time.Time{}

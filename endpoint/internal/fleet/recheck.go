@@ -87,7 +87,7 @@ func (f *scheduler) tryAgain(now time.Time) {
 		}
 		var first *member
 		for _, m := range f.ordered() {
-			if m.Resting && m.Met == met && (first == nil || m.Looked.Before(first.Looked)) {
+			if m.stoppedBy(met) && (first == nil || m.Looked.Before(first.Looked)) {
 				first = m
 			}
 		}
@@ -96,12 +96,15 @@ func (f *scheduler) tryAgain(now time.Time) {
 	}
 }
 
+func (m *member) stoppedBy(met setback) bool { return m.Resting && m.Met == met }
+
 // learn restarts the other stopped members when the member that probes their setback succeeds.
 func (f *scheduler) learn(m *member, now time.Time) {
-	if met := m.Scouts; met != (setback{}) && !m.State().ReadFailed() && m.State().Refused.IsZero() && setbackOf(m.err) != met {
+	answered := !m.State().ReadFailed() && m.State().Refused.IsZero()
+	if met := m.Scouts; met != (setback{}) && answered && setbackOf(m.err) != met {
 		m.Scouts, m.Tries = setback{}, 0
 		for _, other := range f.ordered() {
-			if other.Resting && other.Met == met {
+			if other.stoppedBy(met) {
 				f.restart(other, now)
 			}
 		}
@@ -122,11 +125,12 @@ func (f *scheduler) lasts(m *member, after time.Duration) time.Duration {
 
 // notice records that a member which was ready is not connected any more, once that is confirmed.
 func (m *member) notice(now time.Time) {
-	if !m.Ready || m.err != nil || !m.Started() || m.State().ReadFailed() || m.Action().Info().WhileReady {
-		return
+	switch {
+	case !m.Ready:
+	case m.err != nil || !m.Started() || m.State().ReadFailed(): // nothing is confirmed
+	case m.Action().Info().WhileReady:
+	case m.State().Begun.Has(model.ActionUpdateTags) && m.Situation().Verdict(m.Spec()).Ready: // only waiting for its tags
+	default:
+		m.Ready, m.Lost = false, now
 	}
-	if m.State().Begun.Has(model.ActionUpdateTags) && m.Situation().Verdict(m.Spec()).Ready {
-		return // the member is only waiting for its tags
-	}
-	m.Ready, m.Lost = false, now
 }

@@ -133,7 +133,8 @@ func (m *member) migrate(saved savedMember, from *runner.Checkpoint) {
 	if m.Removing {
 		m.Address = cmp.Or(m.Address, from.Endpoint.PrivateIPAddress)
 	}
-	read := !m.Removing && (saved.Started || m.Resting && (m.err == nil || errors.Is(m.err, failure.ErrUnusable)))
+	judged := m.Resting && (m.err == nil || errors.Is(m.err, failure.ErrUnusable))
+	read := !m.Removing && (saved.Started || judged)
 	if read && len(m.owned) == 0 && service != nil {
 		now := decide.Situation{Service: service.Snapshot(), Endpoint: from.Endpoint, History: from.State.History}
 		m.owned = m.owned.Update(owner.Evidence{Now: now, Spec: saved.Spec, IsDefault: cmp.Or(service.DefaultID, service.Group.ID) == service.Group.ID})

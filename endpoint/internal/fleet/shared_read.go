@@ -72,8 +72,8 @@ func (m *member) reads() bool {
 // satisfied reports whether the member's next poll may reuse the previous list, because that poll
 // failed halfway or the member is not waiting for TiDB Cloud.
 func (m *member) satisfied() bool {
-	return m.State().ReadFailed() || m.Goal().LacksPrerequisite(m.Situation()) ||
-		m.Action() == model.ActionWaitUntilActive && m.snapshot().Connection.Status == model.StatusActive
+	awaitsAzure := m.Action() == model.ActionWaitUntilActive && m.snapshot().Connection.Status == model.StatusActive
+	return m.State().ReadFailed() || m.Goal().LacksPrerequisite(m.Situation()) || awaitsAzure
 }
 
 // save returns the listed connections of a member that has not used this read yet.

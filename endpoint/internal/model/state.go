@@ -32,14 +32,14 @@ func StateOf(service ServiceSnapshot, e EndpointSnapshot) State {
 	}
 	verdict := Summarize(Spec{}, service, e)
 	status, azure, exists := e.Connection.Status, e.ConnectionStatus, e.ProvisioningState != ""
-	switch {
+	switch targetKnown := service.ResourceID != "" && e.ServiceID != "" && !e.pendingAlias(); {
 	case verdict.Works:
 		return StateActive
 	case !exists && status == "":
 		return StateAbsent
-	case !exists && (status == StatusActive || status == StatusPending):
+	case !exists && status.Accepted():
 		return StateGone
-	case exists && !verdict.Described && service.ResourceID != "" && e.ServiceID != "" && !e.pendingAlias():
+	case exists && targetKnown && !verdict.Described:
 		return StateOtherService
 	case azure != "" && azure != privatelink.ConnectionStatusApproved && azure != privatelink.ConnectionStatusPending:
 		return State(azure)

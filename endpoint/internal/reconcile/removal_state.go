@@ -52,7 +52,10 @@ func (s *removalState) own(list owner.Ledger) {
 
 // removed reports whether nothing is left to delete.
 func (s removalState) removed(spec model.Spec) bool {
-	return len(s.Owned) == 0 && (slices.Contains(s.Removed, spec.Key()) || s.HadOwned && spec.ValidateNames() != nil)
+	if len(s.Owned) > 0 {
+		return false
+	}
+	return slices.Contains(s.Removed, spec.Key()) || s.HadOwned && spec.ValidateNames() != nil
 }
 
 // warn adds a warning to the final result.

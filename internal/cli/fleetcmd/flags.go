@@ -55,7 +55,7 @@ func (o *options) load(a *base.App) (*fleetdoc.File, error) {
 	if o.changesOnly && !o.dryRun {
 		return nil, errors.New("--changes-only requires --dry-run")
 	}
-	if o.Deletes() && !o.dryRun && !o.yes && !a.Interactive {
+	if prompts := o.Deletes() && !o.dryRun && !o.yes; prompts && !a.Interactive {
 		return nil, errors.New("cannot prompt for confirmation: not a terminal; pass --yes to delete endpoints, or --dry-run to preview the deletions")
 	}
 	file, err := o.file.read(a.In)

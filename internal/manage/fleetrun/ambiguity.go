@@ -77,13 +77,15 @@ func (r *Run) checkCluster(specs []endpoint.Spec) error {
 			selected[inventory.Key(target.Spec.EndpointID)] = true
 		}
 	}
-	if cluster := r.scope(specs).Cluster; len(specs) == 0 && len(outside) > 0 && (r.usesDefaultCluster() || r.namedElsewhere[cluster]) {
-		return wrongCluster(cluster)
+	if len(specs) == 0 && len(outside) > 0 {
+		if cluster := r.scope(specs).Cluster; r.usesDefaultCluster() || r.namedElsewhere[cluster] {
+			return wrongCluster(cluster)
+		}
 	}
 	ownsListed := r.deletions.Kept > 0 || slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return selected[inventory.Key(spec.EndpointID)] })
 	for _, cluster := range r.file.Clusters {
 		used := slices.ContainsFunc(specs, func(spec endpoint.Spec) bool { return spec.NodeGroup.Cluster == cluster })
-		if r.namedElsewhere[cluster] && !used && (len(outside) > 0 || !ownsListed) {
+		if doubtful := len(outside) > 0 || !ownsListed; doubtful && r.namedElsewhere[cluster] && !used {
 			return wrongCluster(cluster)
 		}
 	}

@@ -67,8 +67,10 @@ func (r *Run) warnOfAmbiguousNames() {
 // usesDefaultCluster reports whether the cluster of the environment or the profile applies to the file.
 func (r *Run) usesDefaultCluster() bool {
 	f := r.file
-	return r.options.Flags.Cluster == "" && f.Defaults.Cluster == "" &&
-		(len(f.Endpoints)+len(f.Clusters) == 0 || slices.ContainsFunc(f.Endpoints, func(e fleetdoc.Entry) bool { return e.Cluster == "" }))
+	if r.options.Flags.Cluster != "" || f.Defaults.Cluster != "" {
+		return false
+	}
+	return len(f.Endpoints)+len(f.Clusters) == 0 || slices.ContainsFunc(f.Endpoints, func(e fleetdoc.Entry) bool { return e.Cluster == "" })
 }
 
 // resolve replaces a cluster name with its ID. An ID needs no request, so it can refer to a deleted cluster.

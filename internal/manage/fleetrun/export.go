@@ -36,7 +36,9 @@ func byEndpoint(listed []endpoint.Listed) map[string]endpoint.Listed {
 	best := map[string]endpoint.Listed{}
 	for _, l := range listed {
 		id := l.Endpoint.Snapshot().ID
-		if other, seen := best[inventory.Key(id)]; id.Name != "" && (!seen || connected(l) || !connected(other) && l.Err != nil) {
+		switch other, seen := best[inventory.Key(id)]; {
+		case id.Name == "":
+		case !seen, connected(l), !connected(other) && l.Err != nil:
 			best[inventory.Key(id)] = l
 		}
 	}

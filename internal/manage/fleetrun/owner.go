@@ -78,18 +78,22 @@ func (r *Run) warnOfCreated(ctx context.Context, entries []Item, record *effects
 	var unregistered []endpoint.Spec
 	for i, read := range inventory.Read(ctx, r.client.Azure(), ids, inventory.WithoutAddresses) {
 		item, did := items[i], record.Of(ids[i])
-		// A read may not show the endpoint yet.
-		mayExist := !errors.Is(read.Err, endpoint.ErrNotFound) || did.Created || item.Err == nil || errors.Is(item.Err, endpoint.ErrTemporary)
+		mayBeCreated := did.Created || item.Err == nil || errors.Is(item.Err, endpoint.ErrTemporary)
+		if errors.Is(read.Err, endpoint.ErrNotFound) && !mayBeCreated { // a read may not show a new endpoint yet
+			continue
+		}
 		// A replacement gets the ownership tags of its predecessor, so the spec is only a fallback.
 		tags := item.Spec.Tags
 		if read.Err == nil {
 			tags = read.Tags
 		}
 		warned := item.Owner == "" // by readOwners, unless the run adopts the endpoint
-		if mayExist && did.CreationTried && ownertag.Value(tags, ownertag.Fleet) == "" && did.FormerOwner.Fleet == "" && !warned {
+		hasOwner := ownertag.Value(tags, ownertag.Fleet) != "" || did.FormerOwner.Fleet != ""
+		if did.CreationTried && !hasOwner && !warned {
 			unowned = append(unowned, item.Spec.EndpointID.Name)
 		}
-		if mayExist && item.Err != nil && !did.Registered && !errors.Is(item.Err, endpoint.ErrMismatch) && ownertag.Owns(r.file.Name, item.Spec.Tags) {
+		failed := item.Err != nil && !errors.Is(item.Err, endpoint.ErrMismatch)
+		if failed && !did.Registered && ownertag.Owns(r.file.Name, item.Spec.Tags) {
 			unregistered = append(unregistered, item.Spec)
 		}
 	}
