@@ -259,7 +259,8 @@ func TestSavedTags(t *testing.T) {
 // on the moon, and a deployment that was in progress; a template whose lock and module were left
 // out, an address within another's block, a peering of subnets, a service behind a Basic load
 // balancer, a resolution policy of an ordinary zone; an endpoint in 21 application security groups,
-// a group in two networks, and a service without an interface. Beside each world is what that commit
+// a group in two networks, and a service without an interface; a module that failed on a resource
+// whose condition is false, and a second link to a DNS zone. Beside each world is what that commit
 // answered then, and maybe a minute later: an ETag differs as soon as anything went otherwise.
 func TestEarlierRules(t *testing.T) {
 	t.Parallel()

@@ -36,6 +36,8 @@ const (
 	RegionNames              // the setup commands accept every name of a region
 	ServicesHaveInterfaces   // the NIC that a private link service names exists
 	ApplicationGroupsLimited // a group has one virtual network, and an IP configuration at most 20 groups
+	SkippedNotValidated      // a template resource whose condition is false cannot fail the template
+	SecondLinkConflicts      // a second link between a DNS zone and a network fails with Conflict
 
 	endOfRules
 )

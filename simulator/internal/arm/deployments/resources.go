@@ -28,6 +28,7 @@ type templateResource struct {
 	loop      *expression.Loop   // the iteration, or nil
 	home      string             // ID of what it is in
 	existing  bool               // it is only referred to
+	skipped   bool               // its condition is false
 	simulated bool
 	why       *arm.Error          // why it is not simulated, if that is not its type
 	nested    *template           // of a deployment, as far as it is known before its turn comes
@@ -177,33 +178,70 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 	if parent != nil && loop == nil {
 		r.loop = parent.loop
 	}
-	wanted, left := true, false
+	wanted := true
 	first := expression.NewObject()
-	err := t.scope.In(r.loop, func() (err error) {
+	err := t.scope.In(r.loop, func() error {
 		if condition, ok := sent.body.Get("condition"); ok {
-			if wanted, err = t.scope.condition(condition); err != nil {
+			met, err := t.scope.condition(condition)
+			if err != nil {
 				return err
 			}
-			left = !wanted
+			wanted = met
 		}
-		for _, name := range evaluatedFirst {
-			if v, ok := sent.body.Get(name); ok && (!slices.Contains(ofHome, name) || t.scope.state.Has(kernel.NestedDeployments)) {
-				if v, err = t.scope.Expand(v); err != nil {
-					return err
-				}
-				first.Set(name, v)
-			}
-		}
-		return nil
+		return t.scope.expandFirst(sent.body, first)
 	})
-	if err != nil && left && !errors.Is(err, expression.ErrLater) {
-		// Azure does not evaluate what a condition leaves out.
+	r.skipped = !wanted && t.scope.ignoresSkipped
+	switch {
+	case err != nil && (wanted || errors.Is(err, expression.ErrLater)):
+		return errResource(sent.body, err)
+	case err != nil && r.skipped:
+		return t.drop(sent, parent, r.loop)
+	case err != nil: // before kernel.SkippedNotValidated
 		t.names[kernel.Lower(sent.symbol)] = []*templateResource{}
 		return t.scope.overLimit()
 	}
-	if err != nil {
-		return errResource(sent.body, err)
+	if failure := t.identify(r, sent, parent, first); failure != nil {
+		if r.skipped {
+			return t.drop(sent, parent, r.loop)
+		}
+		return failure
 	}
+	if existing, _ := sent.body.Get("existing"); existing == true && !r.skipped {
+		r.existing, wanted = true, false
+	}
+	if failure := t.enter(r, sent, wanted); failure != nil {
+		return failure
+	}
+	nested, _ := sent.body.Get("resources")
+	children, _ := nested.([]any)
+	for _, child := range children {
+		body, ok := child.(*expression.Object)
+		if !ok {
+			return arm.ErrBadContent("properties.template.resources: a nested resource is no object")
+		}
+		if failure := t.add(sentResource{body: body}, r); failure != nil {
+			return failure
+		}
+	}
+	return nil
+}
+
+// expandFirst evaluates the fields of a resource that say which one it is, and adds them to first.
+func (sc *scope) expandFirst(body, first *expression.Object) error {
+	for _, name := range evaluatedFirst {
+		if v, ok := body.Get(name); ok && (!slices.Contains(ofHome, name) || sc.state.Has(kernel.NestedDeployments)) {
+			v, err := sc.Expand(v)
+			if err != nil {
+				return err
+			}
+			first.Set(name, v)
+		}
+	}
+	return nil
+}
+
+// identify fills in the resource from the result of expandFirst, and validates it.
+func (t *template) identify(r *templateResource, sent sentResource, parent *templateResource, first *expression.Object) (failure *arm.Error) {
 	if err := kernel.Decode(kernel.Encode(first), r); err != nil {
 		return arm.ErrBadContent("properties.template.resources: " + err.Error())
 	}
@@ -222,28 +260,8 @@ func (t *template) addOne(sent sentResource, parent *templateResource, loop *exp
 		}
 	}
 	r.fill(sent, t.scope.legacy)
-	var failure *arm.Error
-	if r.simulated, failure = t.scope.simulates(r); failure != nil {
-		return failure
-	}
-	if existing, _ := sent.body.Get("existing"); existing == true {
-		r.existing, wanted = true, false
-	}
-	if failure := t.enter(r, sent, wanted); failure != nil {
-		return failure
-	}
-	nested, _ := sent.body.Get("resources")
-	children, _ := nested.([]any)
-	for _, child := range children {
-		body, ok := child.(*expression.Object)
-		if !ok {
-			return arm.ErrBadContent("properties.template.resources: a nested resource is no object")
-		}
-		if failure := t.add(sentResource{body: body}, r); failure != nil {
-			return failure
-		}
-	}
-	return nil
+	r.simulated, failure = t.scope.simulates(r)
+	return failure
 }
 
 // fill sets the body, which is what was sent if nothing in it is of the template.
@@ -339,6 +357,9 @@ func (t *template) enter(r *templateResource, sent sentResource, wanted bool) *a
 			t.scope.planned[kernel.Lower(r.id())] = place{planned: r, planner: t.scope}
 		}
 	}
+	if r.skipped {
+		t.noteSkipped(r, sent.symbol)
+	}
 	names := []string{r.Name, strings.TrimPrefix(r.id(), "/"), r.Type + "/" + r.Name, r.path()}
 	if sent.symbol != "" {
 		names = append(names, sent.symbol)
@@ -354,7 +375,7 @@ func (t *template) enter(r *templateResource, sent sentResource, wanted bool) *a
 	}
 	for i, name := range names {
 		key := kernel.Lower(name)
-		if i == 1 && wanted && slices.ContainsFunc(t.names[key], func(same *templateResource) bool { return !same.existing }) {
+		if i == 1 && wanted && slices.ContainsFunc(t.names[key], func(same *templateResource) bool { return !same.existing && !same.skipped }) {
 			return errInvalidTemplate("The resource '" + r.Type + "/" + r.Name + "' is defined multiple times in a template. Please see https://aka.ms/arm-syntax-resources for usage details.")
 		}
 		if !slices.Contains(t.names[key], r) {
@@ -376,10 +397,12 @@ func (t *template) named(dependency string) []*templateResource {
 	return t.names[strings.TrimPrefix(kernel.Lower(strings.TrimPrefix(dependency, "/")), "providers/")]
 }
 
-// find returns the one resource that a reference names, or nil.
+// find returns the one resource that a reference names, or nil. It returns a skipped resource only
+// if no other resource has the name.
 func (t *template) find(name string) *templateResource {
-	if found := t.named(name); len(found) > 0 {
-		return found[0]
+	found := t.named(name)
+	if len(found) == 0 {
+		return nil
 	}
-	return nil
+	return found[max(0, slices.IndexFunc(found, func(r *templateResource) bool { return !r.skipped }))]
 }

@@ -18,6 +18,7 @@ type template struct {
 	scope      *scope
 	resources  []*templateResource            // those that are wanted
 	names      map[string][]*templateResource // by what others call them, in lower case
+	skipped    map[string]bool                // the names of resources whose condition is false, in lower case
 	parameters map[string]parameterWire       // as they are shown; nil if it has no section of them
 	outputs    map[string]templateOutput
 	header     templateHeader
@@ -63,7 +64,7 @@ func (sc *scope) parse(text, parameters json.RawMessage) (*template, *arm.Error)
 	if failure != nil {
 		return nil, failure
 	}
-	t := &template{scope: sc, names: map[string][]*templateResource{}, outputs: body.Outputs, header: body.templateHeader}
+	t := &template{scope: sc, names: map[string][]*templateResource{}, skipped: map[string]bool{}, outputs: body.Outputs, header: body.templateHeader}
 	sc.template, sc.definitions = t, body.Definitions
 	_ = kernel.Decode(body.Functions, &sc.functions) // what is no list defines none
 	sc.begin()
@@ -160,7 +161,7 @@ func (t *template) resolve() *arm.Error {
 			}
 			seen[dependency] = true
 			found := t.named(dependency)
-			if found == nil {
+			if found == nil && !t.isSkipped(dependency) {
 				return errInvalidTemplate("The resource '" + dependency + "' is not defined in the template. Please see https://aka.ms/arm-syntax-resources for usage details.")
 			}
 			for _, other := range found {

@@ -20,6 +20,7 @@ type tree struct {
 	started  bool // validation is complete
 
 	checksSymbolicNames bool // kernel.SymbolicNamesChecked applies
+	ignoresSkipped      bool // kernel.SkippedNotValidated applies
 
 	replay *replay // nil unless a request that contained secrets is replayed
 
@@ -34,7 +35,8 @@ type tree struct {
 func newTree(c *arm.Call) *tree {
 	return &tree{
 		legacy: !c.State.Has(kernel.TemplateConformance), checksSymbolicNames: c.State.Has(kernel.SymbolicNamesChecked),
-		redacted: bytes.Contains(c.Req.Body, []byte(kernel.Redacted)), planned: map[string]place{}, replay: newReplay(c.Req),
+		ignoresSkipped: c.State.Has(kernel.SkippedNotValidated),
+		redacted:       bytes.Contains(c.Req.Body, []byte(kernel.Redacted)), planned: map[string]place{}, replay: newReplay(c.Req),
 	}
 }
 

@@ -30,6 +30,12 @@ func errOverlappingZones(linked, zone string) *arm.Error {
 	return failure(400, "BadRequest", "A virtual network cannot be linked to multiple zones with overlapping namespaces. You tried to link virtual network with '"+linked+"' and '"+zone+"' zones.")
 }
 
+// errAlreadyLinked is the error of the operation that links a zone to a network a second time
+// (reported).
+func errAlreadyLinked(zone, network string) *arm.Error {
+	return failure(409, "Conflict", "Private zone '"+zone+"' is already linked to the virtual network '"+network+"'.")
+}
+
 // errSecondRegistration has a code and a text that are reported by users; that it is the operation
 // which fails is assumed.
 func errSecondRegistration(zone string) *arm.Error {

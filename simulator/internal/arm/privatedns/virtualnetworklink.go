@@ -74,6 +74,9 @@ func defineLink(c *arm.Call, l *virtualNetworkLink, body *linkBody, old *virtual
 			return errNoLinkedNetwork(l.networkID, l.ID)
 		}
 		for _, other := range linksOf(c.State, l.networkID) {
+			if other.zone().Key == l.zone().Key && c.State.Has(kernel.SecondLinkConflicts) {
+				return errAlreadyLinked(l.zone().Name, l.networkID)
+			}
 			if strings.EqualFold(other.zone().Name, l.zone().Name) {
 				return errOverlappingZones(other.zone().Name, l.zone().Name)
 			}

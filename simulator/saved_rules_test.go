@@ -1,0 +1,42 @@
+package simulator_test
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
+)
+
+// The state file is the result of testdata/transcripts/conditions_and_links.txt in release d874647a.
+func TestEarlierDeploymentsKeepTheirErrors(t *testing.T) {
+	t.Parallel()
+	state, err := os.ReadFile("testdata/earlier/d874647a.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim, err := simulator.Load(strings.NewReader(string(state)), &simulator.Options{Clock: simulator.Manual()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	deployments := "https://management.azure.com/subscriptions/" + sim.Account().SubscriptionID + "/resourceGroups/network/providers/Microsoft.Resources/deployments/"
+	for name, code := range map[string]string{"late": "InvalidTemplate", "link": "BadRequest"} {
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, deployments+name+"?api-version=2024-03-01", http.NoBody)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Set("Authorization", "Bearer "+simtest.Bearer(t, sim))
+		resp, err := sim.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		body, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err != nil || !strings.Contains(string(body), `"code":"`+code+`"`) {
+			t.Errorf("deployment %s is %s (%v), want the error %s", name, body, err, code)
+		}
+	}
+}
