@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math/big"
 	"net"
+	"sync"
 	"time"
 )
 
@@ -22,11 +23,13 @@ type Authority struct {
 	key         *ecdsa.PrivateKey
 }
 
-// A certificate is valid from a day before it is made, for clocks that differ, until
-// long after the process has ended.
 const (
+	// A certificate is valid from a day before it is made, for clocks that differ.
 	validBefore = 24 * time.Hour
-	validYears  = 10
+	validYears  = 10 // of an authority
+	// macOS rejects a server certificate that is valid for more than 825 days, even under a
+	// private CA (documented). The period includes both of its ends.
+	serverValidity = 825*24*time.Hour - time.Second
 )
 
 // NewAuthority makes an authority with a new key.
@@ -79,7 +82,8 @@ func (a *Authority) Pool() *x509.CertPool {
 
 // Issue returns a server certificate with a new key. Each name is a DNS name, with or
 // without a leading "*.", or an IP address. A name that a certificate cannot hold
-// gives an error.
+// gives an error. The certificate is valid for 825 days, which is the limit on macOS,
+// starting a day before [time.Now]. A simulator's clock does not affect it.
 func (a *Authority) Issue(names ...string) (*tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -89,10 +93,10 @@ func (a *Authority) Issue(names ...string) (*tls.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	now := time.Now()
+	notBefore := time.Now().Add(-validBefore)
 	leaf := &x509.Certificate{
 		SerialNumber: serial, Subject: a.certificate.Subject,
-		NotBefore: now.Add(-validBefore), NotAfter: now.AddDate(validYears, 0, 0),
+		NotBefore: notBefore, NotAfter: notBefore.Add(serverValidity),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
 	leaf.Subject.CommonName += " server" // a client takes equal names for self-signed
@@ -108,6 +112,25 @@ func (a *Authority) Issue(names ...string) (*tls.Certificate, error) {
 		return nil, fmt.Errorf("simulator: issue a certificate for %q: %w", names, err)
 	}
 	return &tls.Certificate{Certificate: [][]byte{der, a.certificate.Raw}, PrivateKey: key}, nil
+}
+
+// renewing returns a [tls.Config.GetCertificate] function that issues a new certificate once the
+// last one is half expired. In a synctest bubble, years can pass during one test.
+func (s *Simulator) renewing(names ...string) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+	var (
+		mu      sync.Mutex
+		current *tls.Certificate
+		issued  time.Time
+	)
+	return func(*tls.ClientHelloInfo) (_ *tls.Certificate, err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if current == nil || time.Since(issued) > serverValidity/2 {
+			issued = time.Now()
+			current, err = s.Authority().Issue(names...)
+		}
+		return current, err
+	}
 }
 
 // Authority returns the issuer of the certificates of the servers behind private

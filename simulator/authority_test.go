@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -77,4 +78,47 @@ func TestAuthorityOfOptions(t *testing.T) {
 	if _, err := authority.Issue("no\xffname"); err == nil || !strings.Contains(err.Error(), "issue a certificate") {
 		t.Errorf("a name that is none: %v", err)
 	}
+}
+
+func TestServerCertificateLasts825Days(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		issued, err := simulator.NewAuthority().Issue("localhost")
+		if err != nil {
+			t.Fatal(err)
+		}
+		leaf, err := x509.ParseCertificate(issued.Certificate[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		const want = "1999-12-31 00:00:00 to 2002-04-03 23:59:59"
+		if got := leaf.NotBefore.Format(time.DateTime) + " to " + leaf.NotAfter.Format(time.DateTime); got != want {
+			t.Errorf("valid from %s, want %s", got, want)
+		}
+	})
+}
+
+func TestServerCertificateStaysValid(t *testing.T) {
+	t.Parallel()
+	const threeYears = 3 * 365 * 24 * time.Hour
+	synctest.Test(t, func(t *testing.T) {
+		b := newDataPathTo(t, sealed)
+		b.activate()
+		saved := x509.NewCertPool()
+		saved.AppendCertsFromPEM(b.sim.Authority().PEM())
+		handshake := func(when string) {
+			conn, err := b.dial(t, b.network, net.JoinHostPort(b.host, "4000"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			if err := tls.Client(conn, &tls.Config{RootCAs: saved, ServerName: b.host}).HandshakeContext(t.Context()); err != nil {
+				t.Errorf("%s: %v", when, err)
+			}
+		}
+		b.sim.Advance(threeYears)
+		handshake("after the simulator's clock moved")
+		time.Sleep(threeYears) // of the bubble's clock
+		handshake("after the first certificate expired")
+	})
 }

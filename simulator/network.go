@@ -376,12 +376,9 @@ func (s *Simulator) serverTLS(to world.Destination) *tls.Config {
 	to.Nodes = 0 // a certificate outlives them
 	config := s.servers[to]
 	if config == nil {
-		issue := sync.OnceValues(func() (*tls.Certificate, error) {
-			return s.Authority().Issue("*."+to.ServiceDNSName, "localhost", "127.0.0.1", "::1")
-		})
 		config = &tls.Config{
 			MinVersion:     tls.VersionTLS12,
-			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return issue() },
+			GetCertificate: s.renewing("*."+to.ServiceDNSName, "localhost", "127.0.0.1", "::1"),
 		}
 		s.servers[to] = config
 	}
