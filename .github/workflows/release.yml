@@ -25,13 +25,13 @@ jobs:
           cache: false # published binaries are built from source only
       - run: .ci/notes "$GITHUB_REF_NAME" >"$RUNNER_TEMP/notes.md"
       - run: go test ./...
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ secrets.GITHUB_TOKEN }}
-      - uses: goreleaser/goreleaser-action@v6
+      - uses: goreleaser/goreleaser-action@v7
         with:
           version: v2.11.2 # the version that .ci/run tests
           args: release --clean --timeout 60m --release-notes ${{ runner.temp }}/notes.md

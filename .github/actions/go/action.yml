@@ -16,7 +16,7 @@ runs:
         go-version: ${{ inputs.version }}
         check-latest: true
         cache: false
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: |
           ~/go/pkg/mod
