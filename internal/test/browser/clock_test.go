@@ -148,8 +148,8 @@ func TestClientSetupWithTLS(t *testing.T) {
 	for client, want := range map[string]string{
 		"Azure CLI":  "export AZURE_CONFIG_DIR=$PWD/azure REQUESTS_CA_BUNDLE=$SSL_CERT_FILE\n",
 		"JavaScript": "// NODE_EXTRA_CA_CERTS=$SSL_CERT_FILE\n",
-		"curl":       `curl --cacert "$SSL_CERT_FILE" --digest -u`,
-		"mysql":      `curl --cacert "$SSL_CERT_FILE" "$PRIVATELINKSIM_URL/`,
+		"curl":       `curl --cacert "$SSL_CERT_FILE" --ssl-no-revoke --digest -u`,
+		"mysql":      `curl --cacert "$SSL_CERT_FILE" --ssl-no-revoke "$PRIVATELINKSIM_URL/`,
 	} {
 		b.click("Copy the setup for " + client)
 		b.until(copied + `?.startsWith(` + quoted(want) + `)`)

@@ -38,6 +38,7 @@ func TestFourSteps(t *testing.T) {
 	b.sees("can connect in 5 min")
 	b.click("Skip the wait")
 	b.verdict("pe is ready for connections")
+	b.sees("This host name exists only inside the simulator.")
 	for _, client := range []string{"MySQL CLI", "JDBC", "Go", "Node.js"} {
 		b.choose(".panel select", client)
 		b.until(`document.querySelector('.panel pre').innerText.includes(` + quoted(w.sim.Snapshot().Connections[0].Host) + `)`)

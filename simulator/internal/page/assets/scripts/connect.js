@@ -3,6 +3,7 @@ import { html, useState, useEffect } from '../preact-htm.js';
 import { ask } from './api.js';
 import { within } from './routing.js';
 import { Copy, Head } from './components.js';
+import { tlsOptions } from './curl.js';
 import { store } from './store.js';
 import { many } from './rows.js';
 
@@ -42,8 +43,8 @@ const options = { authorityHost: process.env.PRIVATELINKSIM_URL, disableInstance
 const credential = new ClientSecretCredential(process.env.AZURE_TENANT_ID, process.env.AZURE_CLIENT_ID, process.env.AZURE_CLIENT_SECRET, options);
 const network = new NetworkManagementClient(credential, process.env.AZURE_SUBSCRIPTION_ID, { endpoint: process.env.PRIVATELINKSIM_URL });
 `],
-  ['curl', 'Send an authenticated TiDB Cloud request', false, 'curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"\n'],
-  ['mysql', 'Find an endpoint’s port (needs a backend)', false, 'curl --cacert "$SSL_CERT_FILE" "$PRIVATELINKSIM_URL/_sim/endpoints"   # lists the local address of each Active endpoint\n'],
+  ['curl', 'Send an authenticated TiDB Cloud request', false, `curl${tlsOptions()} --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"\n`],
+  ['mysql', 'Find an endpoint’s port (needs a backend)', false, `curl${tlsOptions()} "$PRIVATELINKSIM_URL/_sim/endpoints"   # lists the local address of each Active endpoint\n`],
 ];
 
 export function Connect() {
@@ -60,5 +61,5 @@ export function Connect() {
     <section class="lines"><pre tabindex="0" role="region" aria-label="Environment variables">${lines?.map((/** @type {string} */ line) => html`<span class="cut">${line.replace(secret, '$1••••••••').replaceAll("'", '')}</span>`)}</pre></section>
     <section><h3>Client setup</h3><ul class="todo">${programs.map(([name, what, tls, text]) => html`<li key=${name} class="two"><b>${name}</b>
       <span class="soft">${tls && plain ? 'Requires TLS. Start privatelinksim without -http.' : what}</span>
-      ${(!tls || !plain) && html`<${Copy} what=${`the setup for ${name}`} text=${plain ? text.replace('--cacert "$SSL_CERT_FILE" ', '') : text}/>`}</li>`)}</ul></section>`;
+      ${(!tls || !plain) && html`<${Copy} what=${`the setup for ${name}`} text=${text}/>`}</li>`)}</ul></section>`;
 }

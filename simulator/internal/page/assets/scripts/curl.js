@@ -2,6 +2,11 @@
 
 const quote = (/** @type {string} */ text) => `'${text.replaceAll("'", `'\\''`)}'`;
 
+/** tlsOptions returns the options that make curl trust the server. On Windows, curl rejects a CA without revocation data by default. */
+export function tlsOptions() {
+  return location.protocol === 'https:' ? ' --cacert "$SSL_CERT_FILE" --ssl-no-revoke' : '';
+}
+
 // Headers that curl sets itself or that the journal redacts.
 const own = /^(host|content-length|connection|accept-encoding|user-agent|authorization|cookie)$/i;
 
@@ -11,7 +16,7 @@ const own = /^(host|content-length|connection|accept-encoding|user-agent|authori
  * @param {import('./store.js').Entry & {Exchange: import('./request.js').Exchange}} e
  */
 export function curl(e) {
-  const lines = [], command = location.protocol === 'https:' ? 'curl -sS --cacert "$SSL_CERT_FILE"' : 'curl -sS', parts = [command + ' -g'];
+  const lines = [], command = 'curl -sS' + tlsOptions(), parts = [command + ' -g'];
   if (e.Method !== 'GET') parts.push('-X ' + quote(e.Method));
   if (e.Path.startsWith('/v1beta1')) parts.push('--digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY"');
   else if (/^\/(subscriptions|providers)/i.test(e.Path)) {

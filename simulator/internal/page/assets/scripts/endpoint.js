@@ -1,12 +1,12 @@
 // The panel for one endpoint: status, connection path, host name, history and actions.
-import { html, useState, useEffect } from '../preact-htm.js';
+import { html, useState, useEffect, useMemo } from '../preact-htm.js';
 import { azurePath, call, command, look } from './api.js';
 import { go, link, read, within } from './routing.js';
 import { historyOf } from './entries.js';
 import { brief, Copy, Do, Head, Icon, Text, pretty } from './components.js';
 import { changed, store } from './store.js';
 import { moment } from './time.js';
-import { actionLabels, nameOf, networkOf, shownBy } from './rows.js';
+import { actionLabels, nameOf, networkOf, revisionOf, shownBy } from './rows.js';
 import { verdictOf } from './verdict.js';
 
 /** @typedef {import('./rows.js').Row} Row */
@@ -36,10 +36,24 @@ function useReach(r) {
   return why;
 }
 
+/**
+ * useResult is state that becomes null when the revision changes. It also discards a result that
+ * was requested before the change and arrives after it.
+ * @template T
+ * @param {string} revision
+ * @returns {[T | null, (value: T | null) => void]}
+ */
+function useResult(revision) {
+  const current = useMemo(() => ({}), [revision]); // a new object even if an earlier revision returns
+  const [result, set] = useState(/** @type {{of: object, value: T | null} | null} */ (null));
+  return [result?.of === current ? result.value : null, (value) => set({ of: current, value })];
+}
+
 /** @param {{r: Row}} props */
 export function Endpoint({ r }) {
-  const { verdict, cause, todo, stops } = verdictOf(r, useReach(r)), host = r.here?.host;
-  const [json, show] = useState(/** @type {{azure?: unknown, tidb?: unknown} | null} */ (null));
+  const unreachable = useReach(r), revision = revisionOf(r) + unreachable;
+  const { verdict, cause, todo, stops } = verdictOf(r, unreachable), host = r.here?.host;
+  const [json, show] = /** @type {typeof useResult<{azure?: unknown, tidb?: unknown}>} */ (useResult)(revision);
   const history = historyOf(r), ended = r.tone === 'bad' && stops === 1;
   const load = async () => {
     if (json) { show(null); return; }
@@ -48,7 +62,7 @@ export function Endpoint({ r }) {
   };
   return html`<${Head} back=${within('endpoints')}><b>${r.name}</b>${r.cluster && html` · <bdi>${r.cluster.displayName}</bdi>`}<//>
     <h2 class="verdict">${verdict}</h2><p class="cause">${cause}</p>${todo}
-    <${Way} r=${r} stops=${stops}/>
+    <${Way} r=${r} stops=${stops} revision=${revision}/>
     <section>${host && html`<div class="copy"><span class="soft">Host</span><${Copy} text=${host} what="the host name"/><span class="mono">${host}</span></div>`}
       <div class="copy"><span class="soft">Azure resource ID</span><span><${Do} kind="small" does=${load} aria-expanded=${String(Boolean(json))}>JSON<//> <${Copy} text=${r.id} what="the resource ID"/></span>
         <span class="mono" title=${r.id}>…/privateEndpoints/${r.name}</span></div></section>
@@ -56,20 +70,21 @@ export function Endpoint({ r }) {
     ${history.length > 0 && html`<section><h3>History <a href=${link('timeline', [], { text: r.name })}>Timeline</a></h3>
       <ul class="log">${history.slice(0, 6).map((h, i) => html`<li key=${i}><a href=${link('timeline', [String(h.number)])}><time>${moment(h.at)}</time><span>${h.text}</span></a></li>`)}</ul></section>`}
     <section><h3>Actions</h3>${r.task ? html`<p class="soft">Other actions are available when this tab has finished ${actionLabels[r.task.action].toLowerCase()} the endpoint.</p>` : html`<div class="group-buttons">
-      ${r.provisioning && !ended && r.connection && html`<${Do} kind="small" does=${() => command('RejectConnection', { endpointId: r.id, description: 'Rejected in the simulator web UI' })} done=${`Rejected ${r.name}`}>Reject<//>
-        <${Do} kind="small" does=${() => command('DisconnectConnection', { endpointId: r.id })} done=${`Disconnected ${r.name}`}>Disconnect<//>`}
-      ${r.provisioning && html`<${Do} kind="small" does=${() => command('FailNextOperation', { resourceId: r.id, message: 'Failure injected in the simulator web UI' })} done=${`The next operation on ${r.name} will fail`}>Fail the next operation<//>`}
-      <button type="button" class="small danger" onClick=${() => { store.picked = new Set([r.key]); changed(); go((shownBy(read(location.hash), r) ? within : link)('selected', ['delete'])); }}>Delete…</button></div>`}</section>`;
+      <button type="button" class="small danger" onClick=${() => { store.picked = new Set([r.key]); changed(); go((shownBy(read(location.hash), r) ? within : link)('selected', ['delete'])); }}>Delete…</button></div>`}</section>
+    ${r.provisioning && !r.task && html`<section><h3>Inject a fault</h3><div class="group-buttons">
+      ${!ended && r.connection && html`<${Do} kind="small" does=${() => command('RejectConnection', { endpointId: r.id, description: 'Rejected in the simulator web UI' })} done=${`Rejected ${r.name}`}>Reject the connection<//>
+        <${Do} kind="small" does=${() => command('DisconnectConnection', { endpointId: r.id })} done=${`Disconnected ${r.name}`}>Remove the connection<//>`}
+      <${Do} kind="small" does=${() => command('FailNextOperation', { resourceId: r.id, message: 'Failure injected in the simulator web UI' })} done=${`The next operation on ${r.name} will fail`}>Fail the next operation<//></div></section>`}`;
 }
 
-/** Way shows each hop of the connection and the results of the library's Inspect. @param {{r: Row, stops: number}} props */
-function Way({ r, stops }) {
-  const [checks, set] = useState(/** @type {Check[] | null} */ (null)), checkable = store.routes.includes('POST /_sim/inspect') && r.cluster;
+/** Way shows each hop of the connection and the results of the library's Inspect. @param {{r: Row, stops: number, revision: string}} props */
+function Way({ r, stops, revision }) {
+  const [checks, set] = /** @type {typeof useResult<Check[]>} */ (useResult)(revision), checkable = store.routes.includes('POST /_sim/inspect') && r.cluster;
   /** @type {[string, unknown][]} */
   const steps = [
     ['Private endpoint', r.provisioning ? `${r.address || 'no IP address yet'} in ${r.net}` : 'deleted in Azure'],
     ['Connection', r.provisioning ? r.connection || '–' : '–'],
-    ['TiDB Cloud', r.word === 'Wrong address' ? `expects ${r.here?.privateIpAddress || 'no IP address'}` : r.here ? { DISCOVERED: 'not accepted yet', PENDING: 'accepted' }[r.here.state] || r.here.state[0] + r.here.state.slice(1).toLowerCase() : r.group ? 'not discovered yet' : '–'],
+    ['TiDB Cloud', r.word === 'Wrong address' ? `expects ${r.here?.privateIpAddress || 'no IP address'}` : r.here ? { DISCOVERED: 'not accepted yet', PENDING: 'accepted' }[r.here.state] || r.here.state[0] + r.here.state.slice(1).toLowerCase() : r.group ? 'not registered' : '–'],
     ['Cluster', r.cluster ? html`<bdi>${r.cluster.displayName}</bdi>` : nameOf(r.target)],
   ];
   return html`<section><h3>Connection path${checkable && html`<span class="push"><${Do} kind="plain small shut" does=${async () => set(await inspect(r))}>${checks ? 'Check again' : 'Run all checks'}<//></span>`}</h3>

@@ -143,6 +143,15 @@ function stateOf({ provisioning, connection, here, address, cluster, group }, ve
   return ['Unreachable', 'bad', verdict?.reason || ''];
 }
 
+/**
+ * revisionOf returns a text that changes whenever the endpoint, its registration or its cluster
+ * changes state. Results that were read for another revision are outdated.
+ * @param {Row} r
+ */
+export const revisionOf = (r) => JSON.stringify([
+  store.status?.world, r.created, r.word, r.why, r.provisioning, r.connection, r.subnetId, r.address, r.target, r.here, r.cluster?.state, r.group?.serviceState,
+]);
+
 /** count returns how many rows have a tone. @param {Row[]} list @param {string} tone */
 export const count = (list, tone) => list.filter((r) => r.tone === tone).length;
 

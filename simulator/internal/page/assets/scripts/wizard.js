@@ -7,7 +7,7 @@ import { clients, connectionString, inClear } from './clients.js';
 import { inspect, titles } from './endpoint.js';
 import { brief, Copy, Do, Head, Icon, Input, Select, Text, Until, wayOut } from './components.js';
 import { now, say, store, useStore } from './store.js';
-import { endpoints, find, nameOf, netOf, networkOf, regionOf } from './rows.js';
+import { endpoints, find, nameOf, netOf, networkOf, regionOf, revisionOf } from './rows.js';
 import { verdictOf } from './verdict.js';
 
 /**
@@ -137,7 +137,7 @@ function Accept({ row, chosen }) {
     let gone = false;
     const timer = setTimeout(() => findings(row, chosen, asked).then((f) => gone || tell(f), (e) => gone || tell([{ name: '', found: e.message }])), 250);
     return () => { gone = true; clearTimeout(timer); };
-  }, [ready, asked, faults]);
+  }, [ready, asked, faults, revisionOf(row)]);
   if (row.tone === 'bad') {
     const { cause, todo } = verdictOf(row);
     return html`<p class="soft">${cause}</p>${todo}`;
@@ -174,5 +174,7 @@ function Ready({ row }) {
   }
   return html`<p class="soft">From ${nameOf(networkOf(row.subnetId))}, connect to this host on port 4000:</p><p class="mono">${host}</p><${Copy} kind="main" text=${host} what="the host name">Copy host<//>
     <${Select} label="Connect with" value=${client} set=${pick} options=${clients.map((c) => [c, c])}/><${Text} label="Connection string" text=${connectionString(client, host)}/>${
-      inClear[client] && html`<p class="soft">${inClear[client]}</p>`}`;
+      inClear[client] && html`<p class="soft">${inClear[client]}</p>`}
+    <p class="soft">This host name exists only inside the simulator.${store.routes.includes('GET /_sim/environment')
+      && html` To connect from your machine, find the local port with <a href=${within('connect')}>Connect a client > mysql</a>.`}</p>`;
 }
