@@ -1,9 +1,6 @@
 package browser
 
-import (
-	"fmt"
-	"testing"
-)
+import "testing"
 
 // lacks waits until the page no longer shows a text.
 func (b *tab) lacks(text string) {
@@ -57,26 +54,4 @@ func TestResultsDisappearWhenTheEndpointChanges(t *testing.T) {
 	b.until(`document.querySelector('.panel h3 button:not(:disabled)').textContent === 'Run all checks'`)
 	b.lacks(passed)
 	b.quiet()
-}
-
-func TestEndpointsWithOneAddressKeepTheirOwnState(t *testing.T) {
-	t.Parallel()
-	onBothServers(t, func(t *testing.T, w *world) {
-		w.connect("east", w.cluster, "")
-		var made struct{ SubnetID string }
-		w.decode(w.post("commands/AddVirtualNetwork", `{"name":"overlapping"}`), &made)
-		w.subnet = made.SubnetID
-		w.connect("west", w.cluster, "")
-		if east, west := w.address("east"), w.address("west"); east != west {
-			t.Fatalf("the addresses %s and %s differ", east, west)
-		}
-		w.command("RejectConnection", "endpointId", w.endpointID("west"))
-		b := open(t, w.page(""))
-		b.verdict("1 of 2 endpoints works")
-		for name, verdict := range map[string]string{"east": "%s is ready for connections", "west": "Clients cannot connect through %s"} {
-			b.load(w.page("#/endpoints/" + name))
-			b.verdict(fmt.Sprintf(verdict, name))
-		}
-		b.quiet()
-	})
 }

@@ -42,10 +42,13 @@ func (a *api) verdicts(rw http.ResponseWriter, _ *http.Request) {
 // probedEndpoint contains the fields of a snapshot's private endpoint that a probe needs.
 type probedEndpoint struct{ ID, SubnetID, PrivateIPAddress string }
 
+// probedConnection contains the fields of a snapshot's registration that a probe needs.
+type probedConnection struct{ EndpointID, ClusterID, Host string }
+
 func probeAll(world World, snapshot json.RawMessage) (map[string]Verdict, error) {
 	var state struct {
 		PrivateEndpoints []probedEndpoint
-		Connections      []struct{ EndpointID, Host string }
+		Connections      []probedConnection
 	}
 	if err := json.Unmarshal(snapshot, &state); err != nil {
 		return nil, err
@@ -60,7 +63,7 @@ func probeAll(world World, snapshot json.RawMessage) (map[string]Verdict, error)
 		if verdicts[id].Works {
 			continue // through another registration
 		}
-		reason, err := probe(world, endpoints[id], c.Host)
+		reason, err := probe(world, endpoints[id], c)
 		if err != nil {
 			return nil, err
 		}
@@ -69,21 +72,23 @@ func probeAll(world World, snapshot json.RawMessage) (map[string]Verdict, error)
 	return verdicts, nil
 }
 
-// probe returns why a connection to the host does not open through the endpoint, or "" if it does.
-func probe(world World, e probedEndpoint, host string) (reason string, err error) {
+// probe returns why the registration's host name does not reach its cluster through the endpoint, or
+// "" if it does.
+func probe(world World, e probedEndpoint, c probedConnection) (reason string, err error) {
 	end := strings.LastIndex(strings.ToLower(e.SubnetID), "/subnets/")
 	switch {
 	case end < 0:
 		return "the private endpoint does not exist", nil
-	case host == "" || e.PrivateIPAddress == "":
+	case c.Host == "" || e.PrivateIPAddress == "":
 		return "the endpoint has no host name or IP address yet", nil
 	}
 	network := e.SubnetID[:end]
 	var result struct {
 		Addresses []string
 		Reached   bool
+		ClusterID string
 	}
-	if err := query(world, "LookupHost", map[string]string{"networkId": network, "host": host}, &result); err != nil {
+	if err := query(world, "LookupHost", map[string]string{"networkId": network, "host": c.Host}, &result); err != nil {
 		return "", err
 	}
 	if !slices.Contains(result.Addresses, e.PrivateIPAddress) {
@@ -94,6 +99,9 @@ func probe(world World, e probedEndpoint, host string) (reason string, err error
 	}
 	if !result.Reached {
 		return "the cluster does not respond at the endpoint's IP address", nil
+	}
+	if result.ClusterID != c.ClusterID {
+		return "a different cluster responds at the endpoint's IP address", nil
 	}
 	return "", nil
 }

@@ -7,7 +7,7 @@ import { act } from './jobs.js';
 import { Copy, Do, Until } from './components.js';
 import { now, store } from './store.js';
 import { span } from './time.js';
-import { find, nameOf, networkOf } from './rows.js';
+import { endpoints, find, nameOf, namesOf, networkOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -46,7 +46,7 @@ export function verdictOf(r, reach = '') {
       ? { verdict: `The last Azure operation on ${r.name} failed`, cause: 'Select the request under History to see Azure’s response.', todo: anew(r), stops: 0 }
       : { verdict: `TiDB Cloud could not accept ${r.name}`, cause: html`Reason: <b>${r.here?.message || 'not reported'}</b>`, todo: anew(r), stops: 2 };
     case 'Deleted in Azure': return { verdict: `${r.name} no longer exists in Azure`, cause: 'The endpoint is still registered in TiDB Cloud, but clients cannot connect through it.', stops: 0,
-      todo: html`<${Do} kind="main" does=${() => act('delete', [r])} done=${`Removing ${r.name} from TiDB Cloud`} note="No clients are affected.">Remove from TiDB Cloud<//>` };
+      todo: html`<${Do} kind="main" does=${() => act('delete', [r])} done=${`Removing ${r.name} from TiDB Cloud`} note=${hostWarning([r]) || 'No clients are affected.'}>Remove from TiDB Cloud<//>` };
     case 'Cluster paused': return { verdict: nobody, cause: html`${cluster} is ${r.cluster?.state === 'RESUMING' ? 'resuming' : 'paused'}. It accepts no connections until it has resumed.`, stops: 3,
       todo: r.cluster?.state === 'PAUSED' ? html`<${Do} kind="main" does=${() => send('POST', `/v1beta1/clusters/${r.cluster?.id}:resumeCluster`, {})} done="Resuming the cluster">Resume the cluster<//>` : next() };
     case 'Discovered': return { verdict: `${r.name} is waiting to be accepted`, cause: html`The endpoint is provisioned in Azure, and ${cluster} has discovered it.`, stops: 2,
@@ -61,10 +61,24 @@ export function verdictOf(r, reach = '') {
     : { verdict: `TiDB Cloud is discovering ${r.name}`, cause: html`The endpoint is provisioned in Azure. ${cluster} will discover it within a minute.`, todo: next(), stops: 2 };
 }
 
+/**
+ * hostWarning returns a warning if the host name of an endpoint that does not work may still connect
+ * clients to its cluster, and otherwise "". A host name resolves in every virtual network, and there
+ * its IP address can belong to a working endpoint.
+ * @param {Row[]} rows
+ */
+function hostWarning(rows) {
+  const destination = (/** @type {Row} */ r) => `${r.here?.clusterId} ${r.here?.privateIpAddress}`;
+  const working = new Set(endpoints().filter((r) => r.word === 'Active').map(destination));
+  const used = rows.filter((r) => r.word !== 'Active' && r.here?.state === 'ACTIVE' && working.has(destination(r)));
+  if (!used.length) return '';
+  return `Clients may still use the host name of ${namesOf(used)}, because it resolves to the IP address of a working endpoint.`;
+}
+
 /** loss describes which connections would be lost if the endpoints were deleted. @param {Row[]} rows */
 export function loss(rows) {
-  const work = rows.filter((r) => r.word === 'Active');
-  if (!work.length) return `${rows.length === 1 ? 'This endpoint is not' : 'None of these endpoints is'} Active, so no database clients are affected.`;
+  const work = rows.filter((r) => r.word === 'Active'), warning = hostWarning(rows);
+  if (!work.length) return warning || `${rows.length === 1 ? 'This endpoint is not' : 'None of these endpoints is'} Active, so no database clients are affected.`;
   /** @type {Map<string, Set<string>>} */
   const lost = new Map();
   for (const r of work) {
@@ -72,5 +86,5 @@ export function loss(rows) {
     lost.set(cluster, (lost.get(cluster) || new Set()).add(net));
   }
   const parts = [...lost].map(([cluster, nets], i) => html`${i > 0 && (i === lost.size - 1 ? ' and ' : ', ')}<b><bdi>${cluster}</bdi></b> (from ${[...nets].join(', ')})`);
-  return html`Clients will lose access to ${parts} through ${work.length === 1 ? html`<b>${work[0].name}</b>` : `${work.length} working endpoints`}.`;
+  return html`Clients will lose access to ${parts} through ${work.length === 1 ? html`<b>${work[0].name}</b>` : `${work.length} working endpoints`}.${warning && ' ' + warning}`;
 }
