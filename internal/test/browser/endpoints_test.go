@@ -121,7 +121,7 @@ func TestKeys(t *testing.T) {
 	b.verdict("active is ready for connections")
 	for range 40 {
 		var there bool
-		if b.eval(`document.activeElement.innerText === 'Reject'`, &there); there {
+		if b.eval(`document.activeElement.innerText === 'Reject the connection'`, &there); there {
 			break
 		}
 		b.run(chromedp.KeyEvent(kb.Tab))

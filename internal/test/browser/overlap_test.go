@@ -11,11 +11,12 @@ import (
 func (w *world) connectTwins() {
 	w.Helper()
 	w.connect("east", w.cluster, "")
+	east := w.address("east")
 	var made struct{ SubnetID string }
 	w.decode(w.post("commands/AddVirtualNetwork", `{"name":"overlapping"}`), &made)
 	w.subnet = made.SubnetID
 	w.connect("west", w.cluster, "")
-	if east, west := w.address("east"), w.address("west"); east != west {
+	if west := w.address("west"); east != west {
 		w.Fatalf("the addresses %s and %s differ", east, west)
 	}
 }
