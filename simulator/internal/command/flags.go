@@ -70,8 +70,8 @@ Start the server, load its environment variables and send a request:
 
   %[1]s -background -strict -fast-clients -env sim.env
   . ./sim.env
-  curl --cacert "$SSL_CERT_FILE" --digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" \
-      "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
+  curl --cacert "$SSL_CERT_FILE" --ssl-no-revoke --digest \
+      -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY" "$TIDBCLOUD_DEDICATED_ENDPOINT/v1beta1/clusters"
 
 In PowerShell, replace the first two lines with this line. If the server does not start,
 its first part keeps clients away from the real clouds.
