@@ -12,6 +12,7 @@ import (
 )
 
 // Azure returns the underlying Azure client. Requests through it share this client's token and rate limit.
+// For a client without Azure, each request fails with [CodeAzureSkipped] instead of being sent.
 func (c *Client) Azure() *privatelink.Client { return c.azure }
 
 // TiDB returns the underlying TiDB Cloud client. Requests through it share this client's rate limit.

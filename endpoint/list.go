@@ -76,6 +76,8 @@ type GetOptions struct {
 //     error matches [ErrMismatch].
 //   - If Azure cannot be read, the result has TiDB Cloud's view and its Err is set.
 //
+// A client without Azure returns none of these errors. See [NewClientWithoutAzure].
+//
 // A cluster or node group that does not exist also gives [ErrNotFound], with a nil Endpoint, although the private
 // endpoint may exist. To find out whether an endpoint is missing, test for [StateAbsent] instead of the error.
 func (c *Client) Get(ctx context.Context, spec Spec, _ *GetOptions) (Listed, error) {

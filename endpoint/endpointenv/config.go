@@ -36,7 +36,7 @@ func NewClient(options *endpoint.ClientOptions) (*endpoint.Client, error) {
 // Config contains the credentials and settings that [Load] reads. Use it to rotate the API key, to
 // replace a credential, or to create the clients of packages privatelink and tidbcloud.
 type Config struct {
-	// AzureCredential signs in to Azure.
+	// AzureCredential signs in to Azure. It is nil if WithoutAzure is set.
 	AzureCredential azcore.TokenCredential
 	// TiDBCredential is the TiDB Cloud API key.
 	TiDBCredential *tidbcloud.Credential
@@ -45,6 +45,8 @@ type Config struct {
 	ClientOptions azcore.ClientOptions
 	// TiDBEndpoint is the value for [tidbcloud.ClientOptions].Endpoint. It is empty for the public API.
 	TiDBEndpoint string
+	// WithoutAzure makes [Config.NewClient] call [endpoint.NewClientWithoutAzure].
+	WithoutAzure bool
 }
 
 // LoadOptions are the optional settings of [Load].
@@ -56,6 +58,10 @@ type LoadOptions struct {
 	// Getenv returns the value of a variable. The default is [os.Getenv]. Among the variables of
 	// DefaultAzureCredential, it supplies only those of a service principal with a client secret.
 	Getenv func(name string) string
+
+	// WithoutAzure configures a client that has only the TiDB Cloud API key. Load then ignores Azure's
+	// variables, and does not look for an Azure credential.
+	WithoutAzure bool
 }
 
 // Load reads the configuration from environment variables. Nil options select the defaults. It sends
@@ -72,8 +78,12 @@ func Load(options *LoadOptions) (*Config, error) {
 		env = os.Getenv
 	}
 	plain := plainHTTPPolicy{}
-	manager, managerErr := env.url(envResourceManager, plain)
-	authority, authorityErr := env.url(envAuthority, plain)
+	var manager, authority string
+	var managerErr, authorityErr error
+	if !options.WithoutAzure {
+		manager, managerErr = env.url(envResourceManager, plain)
+		authority, authorityErr = env.url(envAuthority, plain)
+	}
 	tidbEndpoint, tidbErr := env.url(envTiDBCloud, plain)
 	key, keyErr := env.apiKey()
 	if err := errors.Join(keyErr, managerErr, authorityErr, tidbErr); err != nil {
@@ -96,25 +106,33 @@ func Load(options *LoadOptions) (*Config, error) {
 		identity.Cloud.ActiveDirectoryAuthorityHost = authority
 	}
 	server := pipeline.NewServer(env.get(envSimulator), identity.Cloud.ActiveDirectoryAuthorityHost)
+	config := &Config{TiDBCredential: key, ClientOptions: server.Offer(core), TiDBEndpoint: tidbEndpoint, WithoutAzure: options.WithoutAzure}
+	if options.WithoutAzure {
+		return config, nil
+	}
 	// The public instance discovery service does not know the authority of a custom cloud.
 	azure, err := env.azureCredential(identity, customManager, server)
 	if err != nil {
 		return nil, err
 	}
-	return &Config{AzureCredential: azure, TiDBCredential: key, ClientOptions: server.Offer(core), TiDBEndpoint: tidbEndpoint}, nil
+	config.AzureCredential = azure
+	return config, nil
 }
 
 // NewClient returns a client that uses the configuration. Nil options select the defaults. Requests
 // use [Config].ClientOptions, not the azcore options that are embedded in options.
 func (c *Config) NewClient(options *endpoint.ClientOptions) (*endpoint.Client, error) {
-	core := pipeline.FollowServer(c.ClientOptions, c.TiDBEndpoint, true)
-	azure, err := privatelink.NewClient(c.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: core}})
-	if err != nil {
-		return nil, err
-	}
+	core := pipeline.FollowServer(c.ClientOptions, c.TiDBEndpoint, !c.WithoutAzure)
 	tidbOptions := &tidbcloud.ClientOptions{ClientOptions: core, Endpoint: c.TiDBEndpoint}
 	tidbOptions.APIVersion = "" // it selects a version of Microsoft.Network
 	tidb, err := tidbcloud.NewClient(c.TiDBCredential, tidbOptions)
+	if err != nil {
+		return nil, err
+	}
+	if c.WithoutAzure {
+		return endpoint.NewClientWithoutAzure(tidb, withClock(options, core))
+	}
+	azure, err := privatelink.NewClient(c.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: core}})
 	if err != nil {
 		return nil, err
 	}

@@ -27,6 +27,9 @@ type Clouds struct {
 	Azure  *privatelink.Client
 	TiDB   *tidbcloud.Client
 
+	// ClientWithoutAzure is like Client, but has only the API key. See [endpoint.NewClientWithoutAzure].
+	ClientWithoutAzure *endpoint.Client
+
 	// Spec names the node group, the subnet and a private endpoint called "tidb" in
 	// the subnet's resource group, which exists only with Options.EndpointState or in an
 	// Options.World.
@@ -154,6 +157,9 @@ func (c *Clouds) connect() (err error) {
 		return err
 	}
 	if c.TiDB, err = tidbcloud.NewClient(c.TiDBCredential, &tidbcloud.ClientOptions{ClientOptions: c.ClientOptions}); err != nil {
+		return err
+	}
+	if c.ClientWithoutAzure, err = endpoint.NewClientWithoutAzure(c.TiDB, &c.EndpointOptions); err != nil {
 		return err
 	}
 	c.Client, err = endpoint.NewClient(c.Azure, c.TiDB, &c.EndpointOptions)

@@ -31,6 +31,9 @@ func Export(ctx context.Context, client *endpoint.Client, options *ExportOptions
 	if client == nil {
 		return nil, failure.InvalidArgument("client", "", "it is nil", "pass the client returned by endpoint.NewClient")
 	}
+	if err := clientext.RequireAzure(client, "export fleet"); err != nil {
+		return nil, err
+	}
 	options = cmp.Or(options, &ExportOptions{})
 	ctx = clientext.WatchPauses(ctx, client)
 	listed, unlisted := client.List(ctx, &options.ListOptions)

@@ -112,6 +112,9 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 	if client == nil || file == nil {
 		return nil, failure.InvalidArgument("client and file", "", "one of them is nil", "pass the results of endpoint.NewClient and Read")
 	}
+	if err := clientext.RequireAzure(client, "plan fleet"); err != nil {
+		return nil, err
+	}
 	document := file.document()
 	if err := document.Normalize(); err != nil {
 		return nil, err

@@ -14,14 +14,17 @@ type Client interface{ self() *Extension }
 
 // Extension contains the internal features of one client.
 type Extension struct {
-	clock       pipeline.Clock
-	forFleet    func(ownertag.Policy) Client
-	watchPauses func(context.Context) context.Context
+	clock        pipeline.Clock
+	forFleet     func(ownertag.Policy) Client
+	watchPauses  func(context.Context) context.Context
+	requireAzure func(op string) error
 }
 
-// New returns an extension. The functions implement [ForFleet] and [WatchPauses].
-func New(clock pipeline.Clock, forFleet func(ownertag.Policy) Client, watchPauses func(context.Context) context.Context) *Extension {
-	return &Extension{clock: clock, forFleet: forFleet, watchPauses: watchPauses}
+// New returns an extension. The functions implement [ForFleet], [WatchPauses] and [RequireAzure].
+func New(clock pipeline.Clock, forFleet func(ownertag.Policy) Client, watchPauses func(context.Context) context.Context,
+	requireAzure func(op string) error,
+) *Extension {
+	return &Extension{clock: clock, forFleet: forFleet, watchPauses: watchPauses, requireAzure: requireAzure}
 }
 
 func (e *Extension) self() *Extension { return e }
@@ -36,3 +39,6 @@ func ForFleet[C Client](c C, policy ownertag.Policy) C { return c.self().forFlee
 // WatchPauses returns the context for an operation that also uses the underlying clients of c directly. All
 // of its requests share the pauses that the clouds ask for, and report them as progress of c.
 func WatchPauses(ctx context.Context, c Client) context.Context { return c.self().watchPauses(ctx) }
+
+// RequireAzure returns the error of an operation that needs Azure, if c has only a TiDB Cloud API key.
+func RequireAzure(c Client, op string) error { return c.self().requireAzure(op) }

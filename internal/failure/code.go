@@ -59,7 +59,7 @@ func (c Code) Is(target error) bool {
 // sentinel returns nil for a code that this release does not know.
 func (c Code) sentinel() error {
 	switch c {
-	case CodeInvalidArgument:
+	case CodeInvalidArgument, AzureSkipped:
 		return ErrInvalidArgument
 	case CodeNotFound:
 		return ErrNotFound

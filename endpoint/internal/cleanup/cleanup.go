@@ -42,7 +42,7 @@ func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dry
 		var ready []*target
 		hosts := audit.NewHostCheck(c.Client, findings)
 		for _, t := range targetsOf(findings) {
-			if err := t.check(); err == nil && !dryRun {
+			if err := cmp.Or(c.RequireAzure("delete finding"), t.check()); err == nil && !dryRun {
 				ready = append(ready, t)
 			} else if !report(t, resultOf(effects.Endpoint{}, err)) {
 				return

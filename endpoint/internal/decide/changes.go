@@ -158,6 +158,7 @@ func (s *State) NoteSent(g Goal, action model.Action, retried bool) {
 	case unsure && g.OnlyUnregisters():
 		// Unregister confirms only a deletion that it has not begun.
 		s.MayBeRegistered = true
+		s.DeletionInDoubt = true
 		s.Begun.Unregister = false
 	case unsure:
 		s.DeletionInDoubt = true

@@ -40,6 +40,14 @@ func (s Situation) lacksAddressToAccept() bool {
 // showsRecorded reports whether TiDB Cloud lists the registration that the caller knows.
 func (s Situation) showsRecorded() bool { return s.Endpoint.Connection.ID == s.Recorded }
 
+// mayHideRegistration reports whether a list in which Unregister or Reject finds nothing to delete may be stale.
+func (s Situation) mayHideRegistration() bool {
+	if !s.MayBeRegistered || s.Begun.Unregister {
+		return false
+	}
+	return !s.RecordedDeleted || s.DeletionInDoubt || s.Endpoint.Alive()
+}
+
 // clusterMissing reports whether the read has no list of registrations, because TiDB Cloud did not find
 // the cluster, its node group or its service.
 func (o Observation) clusterMissing() bool { return o.ServiceGone || o.NodeGroupMissing }

@@ -96,3 +96,16 @@ func (p proposal) deletedEverything() bool {
 func (p proposal) deletedLeftover() bool {
 	return p.ConfirmedMissing && p.Begun.Unregister && !p.DeletionInDoubt
 }
+
+// refusesToReject reports whether an error of Reject is about a registration that the client has not tried to delete.
+func (p proposal) refusesToReject() bool {
+	return p.goal.Rejects() && !p.Retired() && !p.Begun.Unregister
+}
+
+// showsOwnRegistration reports whether a run that wants a connection without Azure reads the caller's registration.
+func (p proposal) showsOwnRegistration() bool {
+	if !p.goal.SkipsAzure() || !p.goal.Keeps() || p.Retired() {
+		return false
+	}
+	return p.showsRecorded() && p.Endpoint.Connection.Status.Registered()
+}

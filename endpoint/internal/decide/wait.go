@@ -20,6 +20,24 @@ type waitRule struct {
 var waitRules = []waitRule{
 	// Errors.
 	{
+		name:   "wrong-argument",
+		when:   func(p proposal) bool { return p.goal.checkAddress(p.Situation) != nil && !p.recentlyChanged() },
+		wait:   noWait,
+		reason: "The caller's IP address is missing or mistyped, and the client has changed nothing that a stale read could hide.",
+	},
+	{
+		name:   "not-rejectable",
+		when:   func(p proposal) bool { return p.fails && p.refusesToReject() },
+		wait:   noWait,
+		reason: "Reject refuses what may be in use, and a wrong refusal does no damage.",
+	},
+	{
+		name:   "own-registration",
+		when:   func(p proposal) bool { return p.fails && p.showsOwnRegistration() },
+		wait:   noWait,
+		reason: "The read shows the very registration that the caller has seen, and nothing else was read.",
+	},
+	{
 		name:   "missing-prerequisite",
 		when:   func(p proposal) bool { return p.fails && p.goal.LacksPrerequisite(p.Situation) },
 		wait:   briefWait,
@@ -103,6 +121,13 @@ var waitRules = []waitRule{
 	},
 
 	// Deleting the registration.
+	{
+		name:   "reject",
+		action: model.ActionUnregister,
+		when:   func(p proposal) bool { return p.goal.Rejects() },
+		wait:   fullWait,
+		reason: "Stale reads may hide that somebody has accepted the endpoint.",
+	},
 	{
 		name:   "unregister-requested",
 		action: model.ActionUnregister,
@@ -271,9 +296,9 @@ var waitRules = []waitRule{
 	{
 		name:   "registration-expected",
 		action: model.ActionNone,
-		when:   func(p proposal) bool { return p.goal.OnlyUnregisters() && p.MayBeRegistered && !p.Begun.Unregister },
+		when:   func(p proposal) bool { return p.goal.OnlyUnregisters() && p.mayHideRegistration() },
 		wait:   fullWait,
-		reason: "Unregister found nothing to delete, but a stale list may hide the registration.",
+		reason: "Unregister or Reject found nothing to delete, but a stale list may hide the registration.",
 	},
 }
 

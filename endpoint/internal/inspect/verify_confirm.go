@@ -61,7 +61,7 @@ func (v *verification) failedCheck() decide.FailedCheck {
 // incomplete reports whether a request has failed, so that the clouds cannot be compared.
 func (v *verification) incomplete() bool {
 	unreadable := v.azureErr != nil && !errors.Is(v.azureErr, failure.ErrNotFound)
-	if errors.Is(v.azureErr, failure.AzureSkipped) && errors.Is(v.validateErr, failure.CodeAlreadyExists) {
+	if v.withoutAzure() && errors.Is(v.validateErr, failure.CodeAlreadyExists) {
 		unreadable = false // TiDB Cloud's list can still be compared with its validation
 	}
 	rejectedKey := errors.Is(v.validateErr, failure.ErrAuthentication)

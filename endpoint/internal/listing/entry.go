@@ -1,6 +1,7 @@
 package listing
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // Entry is the result of reading one endpoint.
@@ -18,6 +20,25 @@ type Entry struct {
 	RequestMessage string
 	// Err is the reason why Azure or the endpoint service could not be read.
 	Err error
+}
+
+// readAzure adds Azure's view to entries. start is the time of the first read of TiDB Cloud.
+func readAzure(ctx context.Context, c *remote.Client, entries []*Entry, start time.Time) {
+	if c.Options.WithoutAzure {
+		for _, e := range entries {
+			e.Endpoint.SkipAzure()
+			e.Endpoint.Identify(true)
+			e.Endpoint.DoubtIfDeleted(start)
+		}
+		return
+	}
+	ids := make([]privatelink.PrivateEndpointID, len(entries))
+	for i, e := range entries {
+		ids[i] = e.Endpoint.ID
+	}
+	for i, read := range inventory.Read(ctx, c.Azure, ids, inventory.WithAddresses) {
+		entries[i].setAzure(read, start)
+	}
 }
 
 // setAzure stores a read of Azure. start is the time at which TiDB Cloud was read.

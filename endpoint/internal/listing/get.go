@@ -7,8 +7,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
-	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // Get implements endpoint.Client.Get. The entry has no Endpoint if TiDB Cloud could not be read.
@@ -28,7 +26,7 @@ func Get(ctx context.Context, c *remote.Client, spec model.Spec) (_ Entry, err e
 	if err := entry.Endpoint.RefreshConnection(ctx); err != nil {
 		return Entry{}, err
 	}
-	entry.setAzure(inventory.Read(ctx, c.Azure, []privatelink.PrivateEndpointID{spec.EndpointID}, inventory.WithAddresses)[0], start)
+	readAzure(ctx, c, []*Entry{&entry}, start)
 	if entry.Err != nil {
 		return entry, errs.Wrap(op, spec.EndpointID.String(), entry.Err)
 	}

@@ -88,7 +88,7 @@ func List(ctx context.Context, c *remote.Client, options *Options) (_ []Entry, e
 	for _, id := range l.options.ClusterIDs {
 		l.addCluster(ctx, id)
 	}
-	l.readAzure(ctx, start)
+	readAzure(ctx, c, l.readable(), start)
 	sortEntries(l.entries)
 	problems := append(l.problems, unchecked(l.entries))
 	if ctx.Err() != nil {
@@ -172,18 +172,14 @@ func (l *lister) service(ctx context.Context, group model.NodeGroupID) serviceRe
 	return read
 }
 
-// readAzure adds Azure's view to the entries. start is the time of the first read of TiDB Cloud.
-func (l *lister) readAzure(ctx context.Context, start time.Time) {
-	var readable []*Entry
-	var ids []privatelink.PrivateEndpointID
+// readable returns the entries whose service and resource ID could be read.
+func (l *lister) readable() (entries []*Entry) {
 	for i := range l.entries {
 		if e := &l.entries[i]; e.Err == nil {
-			readable, ids = append(readable, e), append(ids, e.Endpoint.ID)
+			entries = append(entries, e)
 		}
 	}
-	for i, read := range inventory.Read(ctx, l.client.Azure, ids, inventory.WithAddresses) {
-		readable[i].setAzure(read, start)
-	}
+	return entries
 }
 
 // unchecked summarizes the errors of entries, or returns nil if there are none.

@@ -98,6 +98,9 @@ func PossibleActionValues() []Action {
 // Changes implements endpoint.Action.Changes.
 func (a Action) Changes() bool { return a.Info().awaits != "" }
 
+// Deletes reports whether the action deletes the private endpoint or its registration.
+func (a Action) Deletes() bool { return a == ActionDeleteEndpoint || a == ActionUnregister }
+
 // String implements endpoint.Action.String.
 func (a Action) String() string { return a.Info().phrase }
 

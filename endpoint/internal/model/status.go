@@ -39,6 +39,9 @@ func (s Status) Registered() bool { return s.Accepted() || s == StatusFailed }
 // Accepted reports whether the status is PENDING or ACTIVE, so that the connection works or is about to.
 func (s Status) Accepted() bool { return s == StatusPending || s == StatusActive }
 
+// Rejectable reports whether the status is DISCOVERED or FAILED, so that a deletion cannot interrupt a connection.
+func (s Status) Rejectable() bool { return s == StatusDiscovered || s == StatusFailed }
+
 // rank orders the connections that TiDB Cloud lists for one endpoint, such as one that
 // is being deleted and a new one.
 func (s Status) rank() int {

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"slices"
@@ -38,6 +39,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 			concurrency = options.Concurrency
 		}
 		concurrency, problem := remote.CheckConcurrency("PlanAllOptions.Concurrency", concurrency)
+		problem = cmp.Or(c.RequireAzure("plan connection"), problem)
 		working, cancel := context.WithCancel(ctx)
 		results := make(chan planned)
 		begun := 0

@@ -17,7 +17,8 @@ func (e *Endpoint) JustRead() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	recent := func(at time.Time) bool { return time.Since(at) <= e.Service.Client.ConfirmAfter() }
-	return e.snapshot.ReadError == "" && (recent(e.azureAt) || recent(e.checkedAt))
+	succeeded := e.snapshot.ReadError == "" || e.Service.Client.Options.WithoutAzure
+	return succeeded && (recent(e.azureAt) || recent(e.checkedAt))
 }
 
 // NoteCheck records that Verify has read the private endpoint, which does not change the snapshot.

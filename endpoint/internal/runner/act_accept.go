@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -14,7 +15,7 @@ func (r *Run) accept(ctx context.Context) error {
 	r.state.Begin(model.ActionAccept)
 	defer r.client.NoteAcceptance(r.endpoint.ID)
 	sent := time.Now()
-	if err := r.client.register(ctx, r.endpoint); err != nil {
+	if err := r.client.register(ctx, r.endpoint, cmp.Or(r.endpoint.Snapshot().PrivateIPAddress, r.goal.Address())); err != nil {
 		// The cluster may have been paused since the run found it. If that cannot be read, the
 		// rejection is reported as it is.
 		_ = r.service.RefreshCluster(ctx)
@@ -30,11 +31,11 @@ func (r *Run) accept(ctx context.Context) error {
 }
 
 // register registers the endpoint with TiDB Cloud.
-func (c *Client) register(ctx context.Context, e *remote.Endpoint) error {
+func (c *Client) register(ctx context.Context, e *remote.Endpoint, address string) error {
 	group, sent := e.Service.Group, time.Now()
 	wire, err := c.tidb.CreatePrivateEndpointConnection(ctx, group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
 		EndpointID:       e.ID.String(),
-		PrivateIPAddress: e.Snapshot().PrivateIPAddress,
+		PrivateIPAddress: address,
 	}, nil)
 	if !errs.Rejected(err) {
 		e.NoteRegistration(err)
@@ -54,7 +55,7 @@ func (c *Client) register(ctx context.Context, e *remote.Endpoint) error {
 	if e.RefreshConnection(ctx) != nil {
 		return refused
 	}
-	if status := e.Snapshot().Connection.Status; status != model.StatusActive && status != model.StatusPending {
+	if !e.Snapshot().Connection.Status.Accepted() {
 		return refused
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
@@ -26,7 +27,10 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 	r.state.BeginUnregister(r.Situation())
 	defer r.client.Seen.MarkDeleting(connection.ID)()
 	send := ctx
-	if r.precondition != nil {
+	switch {
+	case r.goal.Rejects(): // a retry without another validation could delete an accepted registration
+		send = pipeline.With(ctx, pipeline.Call{Once: true, SendBy: time.Now().Add(decide.DecisionLifetime)})
+	case r.precondition != nil:
 		send = pipeline.With(ctx, pipeline.Call{SendBy: time.Now().Add(preconditionLifetime)})
 	}
 	_, err := r.client.tidb.BeginDeletePrivateEndpointConnection(send, group.Cluster, group.ID, connection.ID, nil)
@@ -34,8 +38,7 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 		r.noteDeletion(model.ActionUnregister, effects.Deleted)
 	}
 	switch {
-	case errors.Is(err, tidbcloud.ErrNotFound), errs.Rejected(err) && !errors.Is(err, failure.ErrTemporary) &&
-		!errors.Is(err, failure.ErrAuthentication) && !errors.Is(err, failure.ErrPermission):
+	case errors.Is(err, tidbcloud.ErrNotFound), errs.RejectedContent(err):
 		// The status for a registration that is already deleted is not documented, so a read decides.
 		if err := r.rereadRegistration(ctx); err != nil {
 			return err
@@ -44,13 +47,21 @@ func (r *Run) beginUnregister(ctx context.Context) error {
 			r.state.AllowRetry(model.ActionUnregister) // somebody else deleted it, and may have registered the endpoint again
 			return nil
 		}
-		return errs.Wrap(errs.OpDisconnect, r.endpoint.ID.String(), err)
+		return errs.Wrap(r.removalOp(), r.endpoint.ID.String(), err)
 	case err != nil:
-		return errs.Wrap(errs.OpDisconnect, r.endpoint.ID.String(), err)
+		return errs.Wrap(r.removalOp(), r.endpoint.ID.String(), err)
 	}
 	connection.Status = model.StatusDeleting
 	r.endpoint.SetConnection(connection)
 	return nil
+}
+
+// removalOp names the operation in the error of a deletion.
+func (r *Run) removalOp() string {
+	if r.goal.Rejects() {
+		return errs.OpReject
+	}
+	return errs.OpDisconnect
 }
 
 // rereadRegistration reads again after TiDB Cloud rejected the deletion of a

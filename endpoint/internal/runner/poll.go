@@ -53,6 +53,9 @@ func (r *Run) readFor(ctx context.Context, action model.Action) error {
 // confirm reads both clouds again to confirm a conclusion.
 func (r *Run) confirm(ctx context.Context) error {
 	r.report(remote.StepConfirm, r.Resource(), remote.EventConfirming, r.inDoubt())
+	if r.goal.SkipsAzure() {
+		return r.readEndpoint(ctx)
+	}
 	return r.readAll(ctx)
 }
 

@@ -16,7 +16,7 @@ import (
 
 // readEndpoint reads the endpoint in both clouds.
 func (r *Run) readEndpoint(ctx context.Context) error {
-	if err := r.endpoint.RefreshConnection(ctx); err != nil {
+	if err := r.source.RefreshConnection(ctx, r.endpoint); err != nil {
 		return err
 	}
 	return r.refreshAzure(ctx)
@@ -25,6 +25,9 @@ func (r *Run) readEndpoint(ctx context.Context) error {
 // refreshAzure reads Azure's view. If that takes so long that the name may have been reused, it reads
 // both clouds again, until a read is fast or shows no change.
 func (r *Run) refreshAzure(ctx context.Context) error {
+	if r.goal.SkipsAzure() {
+		return nil
+	}
 	for previous := (model.EndpointSnapshot{}); ; {
 		start := time.Now()
 		if err := r.readAzure(ctx); err != nil {

@@ -131,6 +131,8 @@ func WordsOf(c *cobra.Command) problem.Words {
 	w := problem.Words{
 		endpoint.TermConnect:          problem.Program + " connect",
 		endpoint.TermDisconnect:       problem.Program + " disconnect",
+		endpoint.TermAccept:           problem.Program + " accept",
+		endpoint.TermReject:           problem.Program + " reject",
 		endpoint.TermInspect:          problem.Program + " inspect",
 		endpoint.TermAwaitService:     problem.Program + " service --wait",
 		endpoint.TermAwaitEndpoint:    problem.Program + " status ENDPOINT --wait",

@@ -1,0 +1,38 @@
+package errs
+
+import "github.com/tidb-azure/tidbprivatelink/internal/failure"
+
+// The remedies in this file need no access to Azure.
+const (
+	// RemedyAskToRecreate is the remedy for a connection that cannot be Approved again.
+	RemedyAskToRecreate failure.Advice = "ask the endpoint's owner to re-create the private endpoint, then accept it"
+	// RemedyRejectFailed is the remedy for a FAILED registration.
+	RemedyRejectFailed failure.Advice = "delete the registration[ with {Endpoint.Reject}], then ask the endpoint's owner to re-create the private endpoint"
+	// RemedyUnregisterAccepted is the remedy for an attempt to reject a PENDING or ACTIVE endpoint.
+	RemedyUnregisterAccepted failure.Advice = "an accepted endpoint cannot be rejected. To drop its connections, delete its registration[ with {Endpoint.Unregister}]"
+)
+
+// NeedsAzure returns the error of an operation that a client without Azure does not support.
+func NeedsAzure(op string) error {
+	return &failure.Error{
+		Op: op, Found: "the operation requires Azure, but the client has only a TiDB Cloud API key",
+		Remedy: "create the client with an Azure credential", Err: failure.ErrInvalidArgument,
+	}
+}
+
+// AddressRequired returns the error for an endpoint that is not accepted yet, and whose IP address is unknown.
+func AddressRequired(op, resource string) error {
+	return &failure.Error{
+		Op: op, Resource: resource, Found: "no IP address was specified, and it cannot be read without Azure",
+		Remedy: "ask the endpoint's owner for its private IP address, and set PrivateIPAddress in the options", Err: failure.ErrInvalidArgument,
+	}
+}
+
+// RegisteredAddress returns the error for an endpoint that was accepted with another IP address than the specified one.
+func RegisteredAddress(op, resource, specified, registered string) error {
+	return failure.Advise(&failure.Error{
+		Op: op, Origin: failure.OriginTiDBCloud, Resource: resource, Err: failure.CodeMismatch,
+		Found: "the specified IP address is " + specified + ", but TiDB Cloud has registered " + registered,
+	}, "ask the endpoint's owner for its IP address. A registration cannot be changed, so if the registered address is wrong, "+
+		"delete the registration[ with {Endpoint.Unregister}] and ask the owner to re-create the private endpoint")
+}

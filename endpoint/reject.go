@@ -1,0 +1,27 @@
+package endpoint
+
+import "context"
+
+// RejectOptions are the optional settings of [Endpoint.Reject].
+type RejectOptions struct {
+	// placeholder for future options
+}
+
+// Reject deletes a DISCOVERED or FAILED registration, to decline a request or to cancel an unfinished setup. It
+// waits until the registration is gone. It does not use Azure, where the private endpoint remains until its owner
+// deletes it. That endpoint cannot be accepted afterward (assumed). The API key must have an owner role.
+//
+// Reject never deletes an accepted endpoint. The error matches [ErrMismatch] if the endpoint is PENDING or ACTIVE,
+// or if the registration is not the one that was read when the endpoint was obtained or last refreshed. It matches
+// [CodeNotReady] if the status is unknown. If there is no registration, there is nothing to do.
+//
+// TiDB Cloud has no conditional deletion (described), so Reject first reads the registration for
+// [ClientOptions].ConfirmAfter, in case somebody has just accepted it. The deletion then takes about a minute.
+// The deadline must leave more than ConfirmAfter, because each call starts the confirmation again. Once TiDB Cloud
+// has accepted the deletion, another call on the same Endpoint continues to wait, whatever its deadline.
+func (e *Endpoint) Reject(ctx context.Context, _ *RejectOptions) error {
+	if e.engine == nil {
+		return errNoClient("reject endpoint")
+	}
+	return e.engine.Reject(ctx, e.in())
+}
