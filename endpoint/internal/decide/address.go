@@ -2,7 +2,6 @@ package decide
 
 import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 

@@ -68,7 +68,7 @@ func TestNoteSent(t *testing.T) {
 	}{
 		"unregistration":        {Disconnecting(), unregister, false, Changes{Begun: ActionSet{Unregister: true}}, true},
 		"retried by a removal":  {Disconnecting(), unregister, true, Changes{Begun: ActionSet{Unregister: true}, DeletionInDoubt: true}, true},
-		"retried by Unregister": {Unregistering(), unregister, true, Changes{MayBeRegistered: true}, true},
+		"retried by Unregister": {Unregistering(), unregister, true, Changes{MayBeRegistered: true, DeletionInDoubt: true}, true},
 		"creation":              {Connecting(), create, false, Changes{Begun: ActionSet{Create: true}}, false},
 		"retried acceptance":    {Connecting(), accept, true, Changes{Begun: ActionSet{Accept: true}}, false},
 	} {

@@ -1,11 +1,12 @@
 package decide
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -26,85 +27,47 @@ var defaults = Timing{ConfirmAfter: DefaultConfirmAfter}
 const legend = `What each blocking call does next, for each state of Azure and TiDB Cloud, with default options.
 A decision is followed by how long reads must confirm it, and by the rule in wait.go that says so.
 An error is named by its sentinel. Everything else fits the spec, and the cluster is ACTIVE.
-The tables after "nothing has been begun" list only the rows that differ from it.
+In each part, the tables after "nothing has been begun" list only the rows that differ from it.
 
 == rules, of which the first match applies
 `
 
-// verb is a column of the table: what a method does next.
-type verb struct {
-	name string
-	goal Goal
-	most int // Spec.MaxReplacements
+// Column is one goal in the table.
+type Column struct {
+	Name         string
+	Goal         Goal
+	Replacements int // Spec.MaxReplacements
+	// Unguarded is the goal without its guards. If it is set, the column shows only what the guards change.
+	Unguarded *Goal
 }
 
-// TestDecisions holds every decision in testdata/decisions.txt: for each combination of what both
-// clouds can show of an endpoint, its stage and what each verb does next. A changed rule is a changed
-// line there.
-func TestDecisions(t *testing.T) {
-	t.Parallel()
+// section is one table of a part, for the situations that a change produces.
+type section struct {
+	title  string
+	change change
+}
+
+// part is a group of columns with its tables. The first section is the one that the others are compared with.
+type part struct {
+	title    string
+	columns  []Column
+	rows     []combination
+	base     change
+	sections []section
+}
+
+// CheckDecisions compares every decision with testdata/decisions.txt. A changed rule is a changed line there.
+// The arguments are the guarded goals, which need packages that import this one.
+func CheckDecisions(t *testing.T, handles, members []Column) {
+	t.Helper()
 	const file = "testdata/decisions.txt"
-	verbs := []verb{
-		{"Connect", Connecting(), 0}, {"Connect, may replace", Connecting(), 1},
-		{"CreateEndpoint", Creating(), 0}, {"Accept", Accepting(), 0}, {"WaitUntilActive", Awaiting(), 0}, {"Disconnect", Disconnecting(), 0},
-	}
-	var b bytes.Buffer
+	var b strings.Builder
 	b.WriteString(legend)
 	for _, rule := range append(slices.Clone(waitRules), harmless) {
 		fmt.Fprintf(&b, "%-23s %-6v %s\n", rule.name, defaults.duration(rule.wait), rule.reason)
 	}
-	plain := map[combination]string{}
-	for i, section := range []struct {
-		title  string
-		change change
-	}{
-		{"nothing has been begun", func(*model.Spec, *Situation) {}},
-		{"the run has created the private endpoint", func(_ *model.Spec, s *Situation) { s.Begin(model.ActionCreateEndpoint) }},
-		{"the run has accepted it", func(_ *model.Spec, s *Situation) { s.Begin(model.ActionAccept) }},
-		{"the run has deleted it in Azure", func(_ *model.Spec, s *Situation) {
-			s.Begin(model.ActionDeleteEndpoint)
-			s.Orphaned = s.Endpoint.Connection.ID
-		}},
-		{"the run has deleted its registration", func(_ *model.Spec, s *Situation) { s.Begin(model.ActionUnregister) }},
-		{"the run has deleted a registration without a private endpoint", func(_ *model.Spec, s *Situation) {
-			if !s.inAzure() {
-				s.BeginUnregister(*s)
-			}
-		}},
-		{"the registered address is another one", func(_ *model.Spec, s *Situation) {
-			if s.Endpoint.Connection.ID != "" {
-				s.Endpoint.Connection.PrivateIPAddress = "10.0.0.9"
-			}
-		}},
-		{"Azure shows a newer endpoint than the registered one", func(_ *model.Spec, s *Situation) {
-			s.Paired = model.Pairing{Registration: "3", Interface: "/any/earlier.nic"}
-		}},
-		{"the endpoint leads to another service", func(_ *model.Spec, s *Situation) {
-			if s.Endpoint.ServiceID != "" {
-				s.Endpoint.ServiceID = servicePrefix + "another"
-			}
-		}},
-		{"the spec names another subnet", func(spec *model.Spec, _ *Situation) { spec.SubnetID = subnet("another") }},
-		{"the endpoint service is Creating", func(_ *model.Spec, s *Situation) { s.Service.Status = model.ServiceStatusCreating }},
-		{"the cluster is PAUSED", func(_ *model.Spec, s *Situation) { s.Service.ClusterState = "PAUSED" }},
-	} {
-		fmt.Fprintf(&b, "\n== %s\n", section.title)
-		rows := "endpoint\tconnection\tTiDB Cloud\tstage"
-		for _, v := range verbs {
-			rows += "\t" + v.name
-		}
-		for _, shown := range combinations() {
-			line := decisionsOf(verbs, shown, section.change)
-			if i == 0 {
-				plain[shown] = line
-			} else if line == plain[shown] {
-				continue
-			}
-			rows += fmt.Sprintf("\n%s\t%s", shown, line)
-		}
-		table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-		_, err := table.Write([]byte(rows + "\n"))
-		if err = errors.Join(err, table.Flush()); err != nil {
+	for _, p := range append(goalParts(), guardParts(handles, members)...) {
+		if err := p.write(&b); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -123,17 +86,51 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
-// decisionsOf returns the stage of a combination and what each verb does next.
-func decisionsOf(verbs []verb, shown combination, change change) string {
+func (p part) write(w io.Writer) error {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	text := "\n==== " + p.title + "\n"
+	first := map[combination]string{}
+	for i, section := range p.sections {
+		text += "\n== " + section.title + "\nendpoint\tconnection\tTiDB Cloud\tstage"
+		for _, column := range p.columns {
+			text += "\t" + column.Name
+		}
+		for _, shown := range p.rows {
+			stage, cells := p.decisions(shown, section.change)
+			line := stage + "\t" + strings.Join(cells, "\t")
+			if line != first[shown] && slices.ContainsFunc(cells, func(cell string) bool { return cell != unchanged }) {
+				text += fmt.Sprintf("\n%s\t%s", shown, line)
+			}
+			if i == 0 {
+				first[shown] = line
+			}
+		}
+		text += "\n"
+	}
+	_, err := io.WriteString(table, text)
+	return errors.Join(err, table.Flush())
+}
+
+// unchanged is the cell of a guard that keeps the decision of its goal.
+const unchanged = "="
+
+// decisions returns the stage of a combination, and what each goal does next.
+func (p part) decisions(shown combination, change change) (stage string, cells []string) {
 	spec, now := connected()
 	shown.apply(&now.Endpoint)
-	change(&spec, &now)
-	line := []string{now.stage().String()}
-	for _, v := range verbs {
-		spec.MaxReplacements = v.most
-		line = append(line, decided(v.goal, spec, now))
+	all(p.base, change)(&spec, &now)
+	for _, column := range p.columns {
+		spec.MaxReplacements = column.Replacements
+		cell := decided(column.Goal, spec, now)
+		if column.Unguarded != nil && cell == decided(*column.Unguarded, spec, now) {
+			cell = unchanged
+		}
+		cells = append(cells, cell)
 	}
-	return strings.Join(line, "\t")
+	if now.Endpoint.ReadError != "" {
+		return "-", cells
+	}
+	return now.stage().String(), cells
 }
 
 // decided returns a decision as the table shows it.
@@ -143,7 +140,9 @@ func decided(goal Goal, spec model.Spec, now Situation) string {
 	text := string(p.action)
 	if err != nil {
 		text = "error"
-		for name, sentinel := range errs.Sentinels() {
+		sentinels := map[string]error{"RemoveFirst": ErrRemoveFirst, "CleanUpFirst": ErrCleanUpFirst, "NothingDeleted": ErrNothingDeleted}
+		maps.Insert(sentinels, maps.All(errs.Sentinels()))
+		for name, sentinel := range sentinels {
 			if errors.Is(err, sentinel) {
 				text = "Err" + name
 			}
@@ -171,7 +170,7 @@ func combinations() (all []combination) {
 			if state == "" {
 				connection = ""
 			}
-			for _, status := range append([]model.Status{""}, []model.Status{model.StatusDiscovered, model.StatusPending, model.StatusActive, model.StatusDeleting, model.StatusFailed}...) {
+			for _, status := range append([]model.Status{""}, model.Statuses()...) {
 				all = append(all, combination{state, connection, status})
 			}
 			if state == "" {

@@ -58,6 +58,13 @@ func proven(_ *model.Spec, s *Situation)          { s.ProveDeletion() }
 func nothingToDelete(_ *model.Spec, s *Situation) { s.NoteNothingToDelete() }
 func doubted(_ *model.Spec, s *Situation)         { s.DoubtDeletion() }
 func expected(_ *model.Spec, s *Situation)        { s.ExpectRegistration() }
+func sawDeletion(_ *model.Spec, s *Situation)     { s.RecordedDeleted = true }
+
+// byKey removes what only Azure shows, for a caller who has seen the original registration.
+func byKey(_ *model.Spec, s *Situation) {
+	s.Endpoint = s.Endpoint.WithoutAzure()
+	s.Recorded = "3"
+}
 
 // hiddenAddress makes the spec require the IP address, which only the registration shows.
 func hiddenAddress(spec *model.Spec, s *Situation) {

@@ -14,6 +14,21 @@ var waitCases = map[string]map[string]struct {
 	failFast bool
 	outcome  Outcome
 }{
+	"wrong-argument 0s": {
+		"differs from Azure":      {goal: Accepting().At("10.0.0.9"), given: discovered},
+		"differs from TiDB Cloud": {goal: AcceptingByKey().At("10.0.0.9"), given: byKey},
+		"missing":                 {goal: AcceptingByKey(), given: all(discovered, byKey)},
+	},
+	"not-rejectable 0s": {
+		"accepted": {goal: Rejecting(model.StatusDiscovered), given: byKey},
+		"replaced": {goal: Rejecting(model.StatusDiscovered), given: all(discovered, newRegistration, byKey)},
+	},
+	"own-registration 0s": {
+		"failed": {goal: AwaitingByKey(), given: all(failed, byKey)},
+	},
+	"reject 2m0s": {
+		"discovered": {goal: Rejecting(model.StatusDiscovered), given: all(discovered, byKey)},
+	},
 	"missing-prerequisite 10s": {
 		"mistyped cluster": {goal: Connecting(), given: all(nowhere, mistyped)},
 	},
@@ -34,6 +49,10 @@ var waitCases = map[string]map[string]struct {
 		"removal in another subnet":  {goal: Disconnecting(), given: all(wrongSubnet, noAddress), failFast: true},
 	},
 	"error 2m0s": {
+		"address of a deleted endpoint":       {goal: Accepting().At("10.0.0.9"), given: all(discovered, justDeleted)},
+		"accepted a moment ago":               {goal: AcceptingByKey(), given: all(discovered, byKey, justAccepted)},
+		"another failed registration":         {goal: AwaitingByKey(), given: all(failed, newRegistration, byKey)},
+		"rejected a moment ago":               {goal: Rejecting(model.StatusDiscovered), given: all(byKey, justDeleted)},
 		"without FailFast":                    {goal: Connecting(), given: failed},
 		"the run has changed something":       {goal: Connecting(), given: all(failed, began(accept)), failFast: true},
 		"the run may have deleted something":  {goal: Accepting(), given: all(failed, lost(remove)), failFast: true},
@@ -198,7 +217,10 @@ var waitCases = map[string]map[string]struct {
 		"saved run":                  {goal: Disconnecting(), given: all(discovered, began(remove), proven, nowhere, saved)},
 	},
 	"registration-expected 2m0s": {
-		"not listed": {goal: Unregistering(), given: all(unregistered, expected)},
+		"not listed":                   {goal: Unregistering(), given: all(unregistered, expected)},
+		"deleted, but Azure disagrees": {goal: Unregistering(), given: all(unregistered, expected, sawDeletion)},
+		"deleted by a retry":           {goal: Unregistering(), given: all(unregistered, rejected, expected, sawDeletion, doubted)},
+		"nothing to reject":            {goal: Rejecting(""), given: all(unregistered, byKey, expected)},
 	},
 	"harmless 0s": {
 		"ready":                             {goal: Connecting(), given: all()},
@@ -212,6 +234,7 @@ var waitCases = map[string]map[string]struct {
 		"address not readable":              {goal: Creating(), given: all(noAddress, func(_ *model.Spec, s *Situation) { s.AddressDenied = true })},
 		"created under an old registration": {goal: Creating(), given: all(pending, pairedGone, began(create))},
 		"no host needed":                    {goal: Accepting(), given: noHost},
+		"deleted by an earlier call":        {goal: Unregistering(), given: all(unregistered, rejected, expected, sawDeletion)},
 		"never registered":                  {goal: Unregistering(), given: unregistered},
 		"unregistered":                      {goal: Unregistering(), given: all(began(unregister), unregistered, expected)},
 	},

@@ -11,6 +11,11 @@ const (
 	StatusFailed     Status = "FAILED"
 )
 
+// Statuses implements endpoint.PossibleStatusValues.
+func Statuses() []Status {
+	return []Status{StatusDiscovered, StatusPending, StatusActive, StatusDeleting, StatusFailed}
+}
+
 // String implements endpoint.Status.String.
 func (s Status) String() string {
 	switch s {

@@ -1,0 +1,57 @@
+package decide_test
+
+import (
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/owner"
+)
+
+func TestDecisions(t *testing.T) {
+	t.Parallel()
+	decide.CheckDecisions(t, handleColumns(), memberColumns())
+}
+
+// handleColumns returns the goals of an Endpoint that has read a working endpoint, or only its registration.
+func handleColumns() []decide.Column {
+	_, now := decide.Working()
+	registration := model.EndpointSnapshot{ID: now.Endpoint.ID, Connection: now.Endpoint.Connection}
+	column := func(name string, goal decide.Goal, read model.EndpointSnapshot) decide.Column {
+		unguarded := goal
+		goal = owner.Identity{}.After(read, now.Service).Restrict(goal)
+		if goal.RegistrationOnly() {
+			read.Connection = model.Connection{} // the call's first read may have missed it
+			goal = owner.SparingLaterRegistrations(goal, read)
+		}
+		return decide.Column{Name: name, Goal: goal, Unguarded: &unguarded}
+	}
+	return []decide.Column{
+		column("Accept", decide.Accepting(), now.Endpoint),
+		column("Unregister", decide.Unregistering(), now.Endpoint),
+		column("Delete", decide.Disconnecting(), now.Endpoint),
+		column("Accept, saw no endpoint", decide.Accepting(), registration),
+		column("Unregister, saw no endpoint", decide.Unregistering(), registration),
+		column("Delete, saw no endpoint", decide.Disconnecting(), registration),
+	}
+}
+
+// memberColumns returns the goals of a member with earlier work, and of one whose removal precedes a new spec.
+func memberColumns() []decide.Column {
+	connecting, disconnecting := decide.Connecting(), decide.Disconnecting()
+	column := func(name string, work decide.EarlierWork) decide.Column {
+		guard := func(spec model.Spec, now decide.Situation, _ model.Action, _ error) error {
+			return work.RequireSettled(spec, now)
+		}
+		return decide.Column{Name: name, Goal: connecting.Guarded(guard), Replacements: 1, Unguarded: &connecting}
+	}
+	spare := func(next model.Spec, now decide.Situation, _ model.Action, _ error) error {
+		return decide.SpareSuccessor(next, "2", now)
+	}
+	return []decide.Column{
+		column("Connect, removal resumes", decide.EarlierWork{RemovalCanceled: true, RemovalResumes: true}),
+		column("Connect, canceled too late", decide.EarlierWork{RemovalCanceled: true, CanceledTooLate: true}),
+		column("Connect, moved", decide.EarlierWork{RegisteredElsewhere: true}),
+		{Name: "Disconnect, has seen another registration", Goal: disconnecting.Guarded(spare), Unguarded: &disconnecting},
+	}
+}
