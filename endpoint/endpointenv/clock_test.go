@@ -115,6 +115,27 @@ func TestClientFollowsTheServer(t *testing.T) {
 	})
 }
 
+func TestClientWithoutAzureIgnoresAzuresVariablesAndFollowsTheServer(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newFastClouds(t, speed(60))
+		for _, name := range []string{"ARM_ENDPOINT", "AZURE_AUTHORITY_HOST", "AZURE_TENANT_ID", "AZURE_TOKEN_CREDENTIALS"} {
+			c.env[name] = "not valid"
+		}
+		config, err := endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: c.options, Getenv: func(name string) string { return c.env[name] }, WithoutAzure: true})
+		check(t, err)
+		client, err := config.NewClient(nil)
+		check(t, err)
+		listed, err := client.Get(t.Context(), c.Spec, nil)
+		check(t, err)
+		start := time.Now()
+		check(t, listed.Endpoint.Reject(t.Context(), nil))
+		if got := time.Since(start); got != 2*time.Second || config.AzureCredential != nil {
+			t.Errorf("Reject took %v with the credential %T, want 2s and none", got, config.AzureCredential)
+		}
+	})
+}
+
 func TestCallersDurationsStayReal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -75,6 +75,7 @@ var operations = map[string]operation{
 	"Endpoint.Accept":          withHandle(func(s *subject) error { return s.handle.Accept(s.ctx, nil) }),
 	"Endpoint.Delete":          withHandle(func(s *subject) error { return s.handle.Delete(s.ctx, nil) }), //nolint:staticcheck // as above
 	"Endpoint.Refresh":         withHandle(func(s *subject) error { return s.handle.Refresh(s.ctx, nil) }),
+	"Endpoint.Reject":          withHandle(func(s *subject) error { return s.handle.Reject(s.ctx, nil) }),
 	"Endpoint.Unregister":      withHandle(func(s *subject) error { return s.handle.Unregister(s.ctx, nil) }),
 	"Endpoint.Verify":          withHandle(func(s *subject) error { return errOf(s.handle.Verify(s.ctx, nil)) }),
 	"Endpoint.WaitUntilActive": withHandle(func(s *subject) error { return s.handle.WaitUntilActive(s.ctx, nil) }),

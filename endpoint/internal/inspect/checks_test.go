@@ -126,7 +126,7 @@ func TestInspectTheClouds(t *testing.T) {
 		"nothing there": {func(*testing.T, *fixture.Clouds) {}, fixture.Outcomes{endpoint.CheckNameProvisioned: failed, endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped, endpoint.CheckNameSpec: skipped,
 			endpoint.CheckNamePrivateIPAddress: skipped, endpoint.CheckNameConnection: skipped, endpoint.CheckNameActive: skipped, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "there is no such private endpoint; create the private endpoint"},
 		"not accepted": {func(t *testing.T, w *fixture.Clouds) { w.Create(t) },
-			fixture.Outcomes{endpoint.CheckNameActive: failed, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "Not registered; accept the endpoint; Client.Connect accepts it"},
+			fixture.Outcomes{endpoint.CheckNameActive: failed, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "Not registered; accept the endpoint with Endpoint.Accept"},
 		"discovered": {func(t *testing.T, w *fixture.Clouds) { w.Create(t); time.Sleep(time.Hour) },
 			fixture.Outcomes{endpoint.CheckNameActive: failed, endpoint.CheckNameHostName: skipped, endpoint.CheckNameReachable: skipped}, "Discovered; accept"},
 		"being accepted": {fixture.PartlyConnected()["accepted"],

@@ -108,9 +108,9 @@ func brokenSituations() map[string]broken {
 		"no endpoint": {simulator.Cluster{}, func(*testing.T, *fixture.Site) {},
 			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create the private endpoint with Client.Connect", connect), false},
 		"not registered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t) },
-			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint; Client.Connect accepts it", connect), false},
+			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint with Endpoint.Accept", connect), false},
 		"discovered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); time.Sleep(time.Hour) },
-			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint; Client.Connect accepts it", connect), false},
+			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint with Endpoint.Accept", connect), false},
 		"pending": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.Accept(t, w); time.Sleep(time.Minute) },
 			one(endpoint.CheckNameActive, "Pending", "wait until the endpoint is Active (use Endpoint.WaitUntilActive or Client.Connect). Activation takes about 5 minutes after the endpoint is accepted", await(6*time.Minute)), false},
 		"failed": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {

@@ -34,7 +34,7 @@ func TestAcceptPortalMadeEndpoint(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := ep.WaitUntilActive(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "accept the endpoint; Client.Connect accepts it") {
+		if err := ep.WaitUntilActive(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "accept the endpoint with Endpoint.Accept") {
 			t.Errorf("waiting for what nobody accepted: %v", err)
 		}
 		for range 2 {

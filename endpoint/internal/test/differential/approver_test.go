@@ -1,0 +1,123 @@
+package differential
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// approval is a random scenario in which a cluster's owner works with only an API key. Meanwhile reads lag,
+// requests fail, and the network's owner connects and deletes the endpoint.
+type approval struct {
+	*endpointtest.Clouds
+	t      *testing.T
+	random *rand.Rand
+	handle *endpoint.Endpoint
+}
+
+func TestRandomScenariosWithoutAzure(t *testing.T) {
+	t.Parallel()
+	for seed := 0; seed < 120; seed += fixture.Stride() {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				random := rand.New(rand.NewPCG(uint64(seed), 0))
+				lag := time.Duration(random.IntN(3)) * 30 * time.Second
+				options := simulator.Options{Seed: uint64(seed + 1), ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: seed%2 == 0}}
+				a := &approval{Clouds: endpointtest.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random}
+				time.Sleep(10 * time.Minute)
+				for range 12 {
+					a.round()
+				}
+			})
+		})
+	}
+}
+
+// registration returns what TiDB Cloud has for the endpoint, without lag.
+func (a *approval) registration() (id string, status endpoint.Status) {
+	for _, c := range a.Simulator.Snapshot().Connections {
+		return c.ID, endpoint.Status(c.Status)
+	}
+	return "", ""
+}
+
+func (a *approval) round() {
+	ctx, cancel := context.WithTimeout(a.t.Context(), 30*time.Minute)
+	defer cancel()
+	a.actAsNetworkOwner(ctx)
+	time.Sleep(time.Duration(a.random.IntN(90)) * time.Second)
+	if a.handle == nil || a.random.IntN(3) > 0 {
+		listed, err := a.ClientWithoutAzure.Get(ctx, a.Spec, nil)
+		if err != nil || listed.State == endpoint.StateActive {
+			a.t.Fatalf("Get: got %s and %v", listed.State, err)
+		}
+		a.handle = listed.Endpoint
+	}
+	if a.random.IntN(3) == 0 {
+		a.actAsNetworkOwner(ctx)
+	}
+	if status := []int{0, 0, 400, 429, 503}[a.random.IntN(5)]; status != 0 {
+		method := []string{http.MethodGet, http.MethodPost, http.MethodDelete}[a.random.IntN(3)]
+		fixture.Check(a.t, a.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: method, Status: status, Skip: a.random.IntN(3), MayMiss: true}))
+	}
+	a.actAsApprover(ctx)
+	a.Simulator.ClearFaults()
+}
+
+// actAsNetworkOwner takes one step toward a connection, or deletes the endpoint. A step that fails changes nothing.
+func (a *approval) actAsNetworkOwner(ctx context.Context) {
+	service, err := a.Client.Service(ctx, a.Spec.NodeGroup, nil)
+	fixture.Check(a.t, err)
+	if a.random.IntN(3) == 0 {
+		fixture.Check(a.t, a.Client.Disconnect(ctx, a.Spec, nil))
+		time.Sleep(5 * time.Minute) // the fault model excludes an earlier reuse of the name
+	}
+	if ep, err := service.CreateEndpoint(ctx, a.Spec, nil); err == nil && a.random.IntN(3) == 0 {
+		_ = ep.Accept(ctx, nil)
+	}
+}
+
+func (a *approval) actAsApprover(ctx context.Context) {
+	seen := a.handle.Snapshot().Connection
+	id, status := a.registration()
+	earlier := len(a.Simulator.Journal().Requests())
+	var err error
+	operation := []string{"Accept", "Reject", "Unregister"}[a.random.IntN(3)]
+	switch operation {
+	case "Accept":
+		err = a.handle.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: "10.0.0.4"})
+	case "Reject":
+		err = a.handle.Reject(ctx, nil)
+	default:
+		err = a.handle.Unregister(ctx, nil)
+	}
+	accepted := status == endpoint.StatusPending || status == endpoint.StatusActive
+	mayDelete := id == seen.ID && (operation == "Unregister" || operation == "Reject" && !accepted)
+	for _, request := range a.Simulator.Journal().Requests()[earlier:] {
+		deleted := request.Method == http.MethodDelete && request.Status == http.StatusOK
+		if deleted && !mayDelete || !strings.HasPrefix(request.Path, "/v1beta1/") {
+			a.t.Fatalf("%s of %s %s sent %s %s for %s %s", operation, seen.Status, seen.ID, request.Method, request.Path, status, id)
+		}
+	}
+	after, afterStatus := a.registration()
+	survived := after != "" && after == seen.ID && afterStatus != endpoint.StatusDeleting
+	switch {
+	case endpoint.CodeOf(err) == endpoint.CodeTimeout:
+		a.t.Fatalf("%s: %v", operation, err)
+	case err == nil && operation != "Accept" && survived:
+		a.t.Fatalf("%s succeeded, but registration %s is %s", operation, after, afterStatus)
+	}
+	if err != nil {
+		a.handle = nil // its snapshot may now show a registration that the caller has not selected
+	}
+}
