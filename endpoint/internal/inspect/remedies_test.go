@@ -93,17 +93,17 @@ func brokenSituations() map[string]broken {
 		}, one(endpoint.CheckNameCluster, "PAUSED", "resume the cluster", func(t *testing.T, w *fixture.Site) { w.ClusterState, w.Machine = "", fixture.NearMachine() }), false},
 		"cluster paused, not registered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); w.ClusterState = "PAUSED" }, []advice{
 			{endpoint.CheckNameCluster, "PAUSED", "resume the cluster", func(t *testing.T, w *fixture.Site) { w.ClusterState = "" }},
-			{endpoint.CheckNameActive, "Not registered", "Client.Connect", connect},
+			{endpoint.CheckNameActive, "Not registered", "Endpoint.Accept", connect},
 		}, false},
 		"no permission in TiDB Cloud": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Denied = fixture.TiDBHost },
 			one(endpoint.CheckNameCluster, "403", "Organization Owner or Project Owner", func(t *testing.T, w *fixture.Site) { w.Denied = "" }), false},
 		"no permission for the endpoint": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); w.Denied = "/privateEndpoints/" }, []advice{
 			{endpoint.CheckNameProvisioned, "403", "Reader", func(t *testing.T, w *fixture.Site) { w.Denied = "" }},
-			{endpoint.CheckNameActive, "Not registered", "Client.Connect", connect},
+			{endpoint.CheckNameActive, "Not registered", "Endpoint.Accept", connect},
 		}, false},
 		"no permission for the network interface": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); w.Denied = "/networkInterfaces/" }, []advice{
 			{endpoint.CheckNameProvisioned, "403", "Reader", func(t *testing.T, w *fixture.Site) { w.Denied = "" }},
-			{endpoint.CheckNameActive, "Not registered", "Client.Connect", connect},
+			{endpoint.CheckNameActive, "Not registered", "Endpoint.Accept", connect},
 		}, false},
 		"no endpoint": {simulator.Cluster{}, func(*testing.T, *fixture.Site) {},
 			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create the private endpoint with Client.Connect", connect), false},

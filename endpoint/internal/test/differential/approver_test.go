@@ -46,7 +46,7 @@ func TestRandomScenariosWithoutAzure(t *testing.T) {
 // registration returns what TiDB Cloud has for the endpoint, without lag.
 func (a *approval) registration() (id string, status endpoint.Status) {
 	for _, c := range a.Simulator.Snapshot().Connections {
-		return c.ID, endpoint.Status(c.Status)
+		return c.ID, endpoint.Status(c.State)
 	}
 	return "", ""
 }
