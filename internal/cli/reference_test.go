@@ -16,7 +16,8 @@ const referenceIntroduction = "# CLI reference\n\n" +
 	"<!-- Generated from the help of the commands. To update: go test ./internal/cli -run TestReference -update -->\n\n" +
 	"This page lists every command and flag of `tidbprivatelink`. In the examples, `prod` is the name of your TiDB Cloud cluster, " +
 	"`$SUBNET_ID` is the resource ID of your Azure subnet, and `$SUBSCRIPTION_ID` is the ID of your Azure subscription. " +
-	"`ENDPOINT` is a [name or resource ID](#the-endpoint-argument). Each command's `--help` also has examples for the simulator.\n"
+	"`ENDPOINT` is a [name or resource ID](names.md#endpoint). " +
+	"Set up [credentials](../guides/permissions.md), or [try a command in the simulator](../guides/cli.md#try-a-command-in-the-simulator).\n"
 
 // TestReference checks that docs/reference/cli-reference.md matches the help. With -update it writes the page.
 func TestReference(t *testing.T) {
@@ -70,14 +71,20 @@ var flagSources = []string{"connect", "accept"}
 // simulatedExample matches an example that runs on the simulator, with its comment.
 var simulatedExample = regexp.MustCompile(`(?m)^(#.*\n)?tidbprivatelink .*--simulator.*\n?`)
 
+// loneExample matches a single command with its comment, which only restates the command's summary.
+var loneExample = regexp.MustCompile(`^#.*\n(.*)$`)
+
+// fleetFileFormat matches the paragraphs of the help that docs/fleets/file.md covers: the file's rules and a sample.
+var fleetFileFormat = regexp.MustCompile(`^(A fleet file can list|  name:)`)
+
 // writeReference writes the section of one command. It does not repeat the flags of flagSources,
-// or the examples for the simulator.
+// the examples for the simulator, or the introduction to the CLI, which the guides cover.
 func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, sharing map[string]helpPage) {
 	t.Helper()
 	page := helpOf(c)
 	fmt.Fprintf(b, "\n## %s\n\n%s\n\n```text\n%s\n```\n", c.CommandPath(), markdown(page.summary), page.usage)
 	if examples := strings.TrimSpace(simulatedExample.ReplaceAllString(unindented(page.examples), "")); examples != page.usage {
-		fmt.Fprintf(b, "\n```shell\n%s\n```\n", examples)
+		fmt.Fprintf(b, "\n```shell\n%s\n```\n", loneExample.ReplaceAllString(examples, "$1"))
 	}
 	writeMarkdownTable(b, page.commands, func(command string) string {
 		if builtIn(c) {
@@ -85,15 +92,12 @@ func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, sharing 
 		}
 		return fmt.Sprintf("[`%s`](#%s-%s)", command, strings.ReplaceAll(c.CommandPath(), " ", "-"), command)
 	})
-	for paragraph := range strings.SplitSeq(page.details, "\n\n") {
-		if strings.HasPrefix(paragraph, "  ") { // only the sample fleet file is indented
-			fmt.Fprintf(b, "\n```yaml\n%s\n```\n", unindented(paragraph))
-		} else if paragraph != "" {
-			fmt.Fprintf(b, "\n%s\n", markdown(paragraph))
+	if c.HasParent() {
+		for paragraph := range strings.SplitSeq(page.details, "\n\n") {
+			if paragraph != "" && !fleetFileFormat.MatchString(paragraph) {
+				fmt.Fprintf(b, "\n%s\n", markdown(paragraph))
+			}
 		}
-	}
-	if !c.HasParent() {
-		fmt.Fprintf(b, "\n### The ENDPOINT argument\n\n%s\n", markdown(endpointHelp))
 	}
 	for _, table := range page.tables {
 		if !c.HasParent() && table.column == "Flag" {
