@@ -31,7 +31,8 @@ func (a *activities) checkAttributes(ctx context.Context) string {
 // setAttributes sets the search attributes after a step has confirmed that they exist. A run
 // without a version sets them unless a step has reported them missing.
 func (e *entity) setAttributes(ctx workflow.Context, status Status) error {
-	if !e.config.SearchAttributes || e.Last.NoAttributes != "" || e.version > workflow.DefaultVersion && !e.Last.Attributes {
+	unconfirmed := e.version > workflow.DefaultVersion && !e.Last.Attributes
+	if !e.config.SearchAttributes || e.Last.NoAttributes != "" || unconfirmed {
 		return nil
 	}
 	return workflow.UpsertTypedSearchAttributes(ctx,

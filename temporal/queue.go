@@ -53,10 +53,10 @@ type sequence struct {
 // add appends a call, unless it changes nothing. Only callSet has a spec.
 func (s *sequence) add(call string, spec endpoint.Spec) {
 	repeats := strings.HasSuffix(strings.TrimRight(s.calls, callLost), call)
-	switch {
+	switch setsAgain := call == callSet && repeats; {
 	case call == callRelease: // the fleet forgets the endpoint
 		s.calls, s.specs, s.withdrawn = call, nil, s.withdrawn || len(s.specs) > 0
-	case call == callSet && repeats && spec.SameEndpoint(s.specs[len(s.specs)-1]) && !s.hidesReplacement(spec):
+	case setsAgain && spec.SameEndpoint(s.specs[len(s.specs)-1]) && !s.hidesReplacement(spec):
 		s.specs[len(s.specs)-1] = spec
 	case call == callSet:
 		s.calls, s.specs = s.calls+call, append(s.specs, spec)

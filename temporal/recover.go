@@ -70,8 +70,8 @@ func (c *Client) runBefore(ctx context.Context, run *workflowpb.WorkflowExecutio
 		for _, other := range page.GetExecutions() {
 			started := other.GetStartTime().AsTime()
 			// The list may round start times, so a run can seem to precede itself.
-			if other.GetExecution().GetWorkflowId() == id && other.GetExecution().GetRunId() != run.GetExecution().GetRunId() &&
-				started.Before(run.GetStartTime().AsTime()) && started.After(before.GetStartTime().AsTime()) {
+			anotherRun := other.GetExecution().GetWorkflowId() == id && other.GetExecution().GetRunId() != run.GetExecution().GetRunId()
+			if anotherRun && started.Before(run.GetStartTime().AsTime()) && started.After(before.GetStartTime().AsTime()) {
 				before = other
 			}
 		}

@@ -39,7 +39,9 @@ func (s Status) String() string {
 func (s Status) Acceptable() bool { return s == "" || s == StatusDiscovered }
 
 // Registered reports whether the status is that of a registration that is not being deleted.
-func (s Status) Registered() bool { return s.Accepted() || s == StatusFailed }
+func (s Status) Registered() bool {
+	return s == StatusActive || s == StatusPending || s == StatusFailed
+}
 
 // Accepted reports whether the status is PENDING or ACTIVE, so that the connection works or is about to.
 func (s Status) Accepted() bool { return s == StatusPending || s == StatusActive }
