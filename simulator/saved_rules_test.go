@@ -34,7 +34,7 @@ func TestEarlierDeploymentsKeepTheirErrors(t *testing.T) {
 			t.Fatal(err)
 		}
 		body, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
+		_ = resp.Body.Close()
 		if err != nil || !strings.Contains(string(body), `"code":"`+code+`"`) {
 			t.Errorf("deployment %s is %s (%v), want the error %s", name, body, err, code)
 		}
