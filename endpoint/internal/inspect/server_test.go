@@ -52,37 +52,47 @@ func hangsUp(*tls.Config) net.Conn {
 func TestInspectServer(t *testing.T) {
 	t.Parallel()
 	greeting := string(greeter.Greeting(greeter.Version, true))
+	const otherCluster = "another cluster may be answering"
 	for name, test := range map[string]struct {
 		server        func(*tls.Config) net.Conn
-		names         []string // of its certificate; nil for the host name
+		names         []string // of its certificate; nil for the host name; CLUSTER stands for the cluster's domain
 		otherIssuer   bool
 		withoutCA     bool
 		outcome       endpoint.Outcome
 		found, remedy string
 	}{
-		"right":               {server: greeter.Dial, outcome: endpoint.OutcomePassed, found: `"8.0.11-TiDB-v8.5.0" with TLS 1.3, a certificate issued by `},
-		"right, without a CA": {server: greeter.Dial, withoutCA: true, outcome: endpoint.OutcomePassed, found: "its issuer is not verified, because no CA certificate was provided"},
-		"another name":        {server: greeter.Dial, names: []string{"*.example.com", "10.0.0.4"}, found: "for *.example.com, 10.0.0.4, not for tidb-", remedy: "private DNS zone record that maps the name to 10.0.0.4"},
-		"another name, no CA": {server: greeter.Dial, names: []string{"example.com"}, withoutCA: true, found: "not for tidb-", remedy: "VERIFY_CA"},
-		"many names":          {server: greeter.Dial, names: strings.Fields("a b c d e f g"), found: "for a, b, c, d, e, 2 more, not for", remedy: "support ticket"},
-		"another issuer":      {server: greeter.Dial, otherIssuer: true, found: "which was not issued by the specified CA", remedy: "bypass 10.0.0.4:4000"},
-		"no TLS":              {server: says(string(greeter.Greeting("5.7.0", false))), found: `"5.7.0" does not offer TLS`, remedy: "do not send a password"},
-		"TLS is refused":      {server: says(greeting, "HTTP/1.1 400 Bad Request\r\n\r\n"), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},
-		"TLS is not answered": {server: says(greeting), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},
-		"too many":            {server: says("\x17\x00\x00\x00\xff\x10\x04Too many connections"), found: `error 1040: "Too many connections"`, remedy: "limit the size of your connection pools"},
-		"blocked":             {server: says("\x0a\x00\x00\x00\xff\x69\x04blocked"), found: `error 1129: "blocked"`, remedy: "check whether another server"},
-		"SSH":                 {server: says("SSH-2.0-OpenSSH_9.2\r\n"), found: `responds with "SSH-2.0-OpenSSH_9.2\r\n"`, remedy: "check whether another server"},
-		"a cut greeting":      {server: says(greeting[:4] + "\x0a"), found: "sends no MySQL greeting", remedy: "overloaded"},
-		"an empty greeting":   {server: says("\x01\x00\x00\x00\x0a"), found: "not a MySQL greeting", remedy: "check whether another server"},
-		"silence":             {server: says(), found: "sends no MySQL greeting", remedy: "overloaded"},
-		"closed at once":      {server: hangsUp, found: "closes them without a greeting", remedy: "restarting"},
+		"right":                {server: greeter.Dial, outcome: endpoint.OutcomePassed, found: `"8.0.11-TiDB-v8.5.0" with TLS 1.3, a certificate issued by `},
+		"right, without a CA":  {server: greeter.Dial, withoutCA: true, outcome: endpoint.OutcomePassed, found: "its issuer is not verified, because no CA certificate was provided"},
+		"own domain":           {server: greeter.Dial, names: []string{"*.CLUSTER", "10.0.0.4"}, found: "10.0.0.4, not for tidb-", remedy: "private DNS zone record that maps the name to 10.0.0.4"},
+		"own domain, no CA":    {server: greeter.Dial, names: []string{"a", "private-tidb.CLUSTER"}, withoutCA: true, found: "not for tidb-", remedy: "VERIFY_CA"},
+		"another cluster":      {server: greeter.Dial, names: []string{"*.privatelink-1.xCLUSTER"}, found: "not for tidb-", remedy: otherCluster},
+		"another cluster's CA": {server: greeter.Dial, names: []string{"*.privatelink-1.xCLUSTER"}, otherIssuer: true, found: "fails verification with the specified CA", remedy: otherCluster},
+		"all clusters":         {server: greeter.Dial, names: []string{"*.clusters.tidb-cloud.com"}, found: "not for tidb-", remedy: otherCluster},
+		"another name":         {server: greeter.Dial, names: []string{"*.example.com", "10.0.0.4"}, found: "for *.example.com, 10.0.0.4, not for tidb-", remedy: otherCluster},
+		"another name, no CA":  {server: greeter.Dial, names: []string{"example.com"}, withoutCA: true, found: "not for tidb-", remedy: otherCluster},
+		"many names":           {server: greeter.Dial, names: strings.Fields("a b c d e f g"), found: "for a, b, c, d, e, 2 more, not for", remedy: "support ticket"},
+		"another issuer":       {server: greeter.Dial, otherIssuer: true, found: "which was not issued by the specified CA", remedy: "bypass 10.0.0.4:4000"},
+		"no TLS":               {server: says(string(greeter.Greeting("5.7.0", false))), found: `"5.7.0" does not offer TLS`, remedy: "do not send a password"},
+		"TLS is refused":       {server: says(greeting, "HTTP/1.1 400 Bad Request\r\n\r\n"), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},
+		"TLS is not answered":  {server: says(greeting), found: "sends a greeting, but the TLS handshake fails", remedy: "inspects TLS"},
+		"too many":             {server: says("\x17\x00\x00\x00\xff\x10\x04Too many connections"), found: `error 1040: "Too many connections"`, remedy: "limit the size of your connection pools"},
+		"blocked":              {server: says("\x0a\x00\x00\x00\xff\x69\x04blocked"), found: `error 1129: "blocked"`, remedy: "check whether another server"},
+		"SSH":                  {server: says("SSH-2.0-OpenSSH_9.2\r\n"), found: `responds with "SSH-2.0-OpenSSH_9.2\r\n"`, remedy: "check whether another server"},
+		"a cut greeting":       {server: says(greeting[:4] + "\x0a"), found: "sends no MySQL greeting", remedy: "overloaded"},
+		"an empty greeting":    {server: says("\x01\x00\x00\x00\x0a"), found: "not a MySQL greeting", remedy: "check whether another server"},
+		"silence":              {server: says(), found: "sends no MySQL greeting", remedy: "overloaded"},
+		"closed at once":       {server: hangsUp, found: "closes them without a greeting", remedy: "restarting"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w, m := fixture.New(t, fixture.Options{}), fixture.NearMachine()
 				host, authority := w.Connect(t).Snapshot().Connection.Host, simulator.NewAuthority()
-				issuer, names := authority, test.names
+				issuer, domain := authority, strings.SplitN(host, ".", 3)[2]
+				var names []string
+				for _, name := range test.names {
+					names = append(names, strings.ReplaceAll(name, "CLUSTER", domain))
+				}
 				if test.otherIssuer {
 					issuer = simulator.NewAuthority()
 				}
@@ -113,6 +123,13 @@ func TestInspectServer(t *testing.T) {
 				check := report.Checks[len(report.Checks)-1]
 				if check.Name != endpoint.CheckNameServer || check.Outcome != want || !strings.Contains(check.Found, test.found) || !strings.Contains(check.Remedy, test.remedy) || (check.Remedy == "") != (want == endpoint.OutcomePassed) {
 					t.Errorf("%+v, want %s with %q and the remedy %q", check, want, test.found, test.remedy)
+				}
+				weakens := strings.Contains(check.Remedy, "VERIFY_CA") || strings.Contains(check.Remedy, "certificate covers")
+				if test.remedy == otherCluster && (weakens || !strings.HasPrefix(check.Remedy, otherCluster)) {
+					t.Errorf("got the remedy %q, want it to start with %q and to keep the verification", check.Remedy, otherCluster)
+				}
+				if doubted := strings.Contains(report.String(), "reaches the endpoint: not confirmed"); doubted != (check.Code == endpoint.CodeMismatch) {
+					t.Errorf("wrong summary:\n%v", report)
 				}
 				if !report.ControlPlanesReady() || !report.Reachable() || report.OK() != (want == endpoint.OutcomePassed) || closed.Load() == 0 {
 					t.Errorf("ready %v, reachable %v, closed %d times:\n%v", report.ControlPlanesReady(), report.Reachable(), closed.Load(), report)
