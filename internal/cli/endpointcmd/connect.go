@@ -62,16 +62,16 @@ apply your tags instead, pass --update-tags.`,
 				return nil, err
 			}
 			if dryRun {
-				return planConnect(ctx, a, s, spec)
+				return planConnect(ctx, a, s, spec, w)
 			}
-			return connect(ctx, a, s, spec, w.Subnet == "" && s.Defaults.Subnet == "")
+			return connect(ctx, a, s, spec, w)
 		},
 	})
 }
 
-// connect connects an endpoint. inferredSubnet means that the subnet in the spec was read from the
-// existing endpoint.
-func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint.Spec, inferredSubnet bool) (*output.Document, error) {
+// connect connects an endpoint.
+func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint.Spec, w locate.Properties) (*output.Document, error) {
+	inferredSubnet := w.Subnet == "" && s.Defaults.Subnet == "" // from the existing endpoint
 	ctx, record := effects.NewContext(ctx)
 	ep, err := s.Client.Connect(ctx, spec, nil)
 	did := record.Of(spec.ID())
@@ -80,7 +80,7 @@ func connect(ctx context.Context, a *base.App, s *session.Session, spec endpoint
 			a.ResumeFlags = warnOfLostSubnet(s, spec)
 		}
 		a.ResumeFlags = append(a.ResumeFlags, warnOfLostOwner(s, spec, record)...)
-		a.Suggestion = suggest.New(a, s).AfterConnect(ctx, spec, err)
+		a.Suggestion = suggest.New(a, s).WithFlags(w).AfterConnect(ctx, spec, err)
 		return nil, err
 	}
 	service := s.ConnectedService(ctx, spec.NodeGroup, ep.Snapshot())

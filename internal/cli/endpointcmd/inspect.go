@@ -80,7 +80,7 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 			}
 			d, err := checked(s, report, err)
 			if d != nil {
-				a.Suggestion = suggest.New(a, s).AfterInspect(ctx, spec, report)
+				a.Suggestion = suggest.New(a, s).WithFlags(w).AfterInspect(ctx, spec, report)
 				view := d.Data.(views.Report)
 				view.Command = a.Suggestion.Command
 				d.Data = view

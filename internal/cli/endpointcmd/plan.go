@@ -27,10 +27,10 @@ type detailedPlanView struct {
 }
 
 // planConnect returns what to print for the plan of connect.
-func planConnect(ctx context.Context, a *base.App, s *session.Session, spec endpoint.Spec) (*output.Document, error) {
+func planConnect(ctx context.Context, a *base.App, s *session.Session, spec endpoint.Spec, w locate.Properties) (*output.Document, error) {
 	p, err := s.Client.Plan(ctx, spec, nil)
 	if err != nil {
-		a.Suggestion = suggest.New(a, s).AfterConnect(ctx, spec, err)
+		a.Suggestion = suggest.New(a, s).WithFlags(w).AfterConnect(ctx, spec, err)
 		return nil, err
 	}
 	if len(p.Actions) == 0 {
@@ -83,7 +83,7 @@ The exit code is 3 if there are steps to take, and 0 if the endpoint is already 
 			if err != nil {
 				return nil, err
 			}
-			return planConnect(ctx, a, s, spec)
+			return planConnect(ctx, a, s, spec, w)
 		},
 	})
 }

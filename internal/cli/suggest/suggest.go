@@ -23,11 +23,19 @@ import (
 type Suggester struct {
 	session *session.Session
 	global  []string // the flags that select the same profile and simulator
+
+	subnetNamed bool // the subnet comes from --subnet, not from a default
 }
 
 // New returns the Suggester of a run.
 func New(a *base.App, s *session.Session) Suggester {
 	return Suggester{session: s, global: a.RepeatedFlags()}
+}
+
+// WithFlags returns the Suggester of a command that has the flags of one endpoint.
+func (s Suggester) WithFlags(flags locate.Properties) Suggester {
+	s.subnetNamed = flags.Subnet != ""
+	return s
 }
 
 // AfterConnect returns the fix for an error of Connect or Plan.
@@ -132,8 +140,11 @@ func (s Suggester) restore(ctx context.Context, spec endpoint.Spec, registered s
 	if address != "" && spec.PrivateIPAddress == "" {
 		purpose += "If its IP address was static, add --ip " + address + ". "
 	}
-	if spec.SubnetID.Name == "" {
+	switch subnet := spec.SubnetID; {
+	case subnet.Name == "":
 		purpose += "Replace " + subnetPlaceholder + " with the resource ID of its subnet. "
+	case !s.subnetNamed: // overlapping networks contain the same addresses
+		purpose += "The subnet " + subnet.VirtualNetworkName + "/" + subnet.Name + " is a guess from your defaults, so check that the endpoint belongs in that virtual network. "
 	}
 	return base.Suggestion{Purpose: purpose + "To re-create the endpoint", Command: s.connect(spec)}
 }
