@@ -27,6 +27,17 @@ func TestCreatingNeedsTheService(t *testing.T) {
 	}.check(t, Creating().Decide)
 }
 
+// Only a provisioned endpoint is adopted while its registration is being deleted.
+func TestCreatingInHurry(t *testing.T) {
+	t.Parallel()
+	unregistering, wait := status(model.StatusDeleting), decision{action: model.ActionWaitForUnregistration}
+	decisions{
+		"provisioned": {unregistering, decision{action: model.ActionNone}},
+		"gone":        {all(goneInAzure, unregistering), wait},
+		"failed":      {all(provisioning("Failed"), unregistering), wait},
+	}.check(t, CreatingInHurry().Decide)
+}
+
 func TestCleaningUp(t *testing.T) {
 	t.Parallel()
 	decisions{
