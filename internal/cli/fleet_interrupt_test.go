@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -18,7 +17,6 @@ import (
 func TestInterruptedPruneRecovers(t *testing.T) {
 	t.Parallel()
 	testsize.SkipIfShort(t)
-	cleanup := regexp.MustCompile(`run: tidbprivatelink (audit .*)`)
 	for _, delay := range []time.Duration{0, 5 * time.Second, 25 * time.Second, 45 * time.Second} {
 		for signals := 1; signals <= 2; signals++ {
 			t.Run(fmt.Sprint(signals, " after ", delay), func(t *testing.T) {
@@ -42,12 +40,12 @@ func TestInterruptedPruneRecovers(t *testing.T) {
 					if first.code != exit.Interrupted || orphans > 50*(signals-1) {
 						t.Fatalf("got exit code %d and %d leftover registrations\n%s", first.code, orphans, first.log)
 					}
-					commands := cleanup.FindAllStringSubmatch(first.log, -1)
-					if resumes := strings.Contains(first.log, "run the same command"); len(commands) != min(orphans, 1) || resumes != (orphans == 0) {
+					commands := cleanupCommands(t, first)
+					if resumes := strings.Contains(first.log, "run the same command"); (len(commands) == 0) != (orphans == 0) || resumes != (orphans == 0) {
 						t.Fatalf("wrong advice for %d leftover registrations\n%s", orphans, first.log)
 					}
 					for _, command := range commands {
-						s.must(step{words: strings.Fields(command[1] + " --yes")})
+						s.must(step{words: strings.Fields(command + " --yes")})
 					}
 					s.must(apply)
 					if now = s.sim.Snapshot(); len(now.PrivateEndpoints) != 10 || len(now.Connections) != 10 {

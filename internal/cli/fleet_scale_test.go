@@ -27,8 +27,7 @@ func largeFleet(t *testing.T, n int) (s *script, entries []string) {
 	var clusters, subnets [10]string
 	for i := range clusters {
 		clusters[i] = s.sim.AddCluster(simulator.Cluster{}).ClusterID
-		start := fmt.Sprintf("10.%d.0.0", 100+i) // an audit keeps a registration whose IP address is used in any network
-		subnets[i] = s.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: fmt.Sprint("vnet", i), AddressPrefix: start + "/16", SubnetPrefix: start + "/22"})
+		subnets[i] = s.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: fmt.Sprint("vnet", i), AddressPrefix: "10.0.0.0/16", SubnetPrefix: "10.0.0.0/22"})
 	}
 	for i := range n {
 		e := simulator.Endpoint{Name: fmt.Sprintf("app-%04d", i), ClusterID: clusters[i%10], SubnetID: subnets[i%10]}

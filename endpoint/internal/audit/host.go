@@ -2,6 +2,7 @@ package audit
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -29,7 +30,7 @@ type candidate struct {
 // hostUse is the reason to keep a host name. The zero value means that nothing can use the host name.
 type hostUse struct {
 	reason   hostReason
-	endpoint string // the name of the private endpoint that the reason refers to
+	endpoint string // describes the private endpoint that the reason refers to
 }
 
 type hostReason int
@@ -53,22 +54,38 @@ func (a addresses) useOf(registration model.Connection) hostUse {
 	case address == "":
 		return hostUse{reason: hostWithoutAddress}
 	}
-	var keys []string
+	var users, unread []string
 	for key, c := range a.endpoints {
-		if (c.has(address) || c.addressUnknown()) && a.mayReachCluster(c) {
-			keys = append(keys, key)
+		switch {
+		case c.has(address) && a.mayReachCluster(c):
+			users = append(users, key)
+		case c.addressUnknown() && a.mayReachCluster(c):
+			unread = append(unread, key)
 		}
 	}
-	slices.Sort(keys)
-	switch i := slices.IndexFunc(keys, func(key string) bool { return a.endpoints[key].has(address) }); {
-	case i >= 0:
-		return hostUse{hostReachesCluster, a.endpoints[keys[i]].azure.ID.Name}
+	switch {
+	case len(users) > 0:
+		return hostUse{hostReachesCluster, a.describeUsers(users)}
 	case !a.complete:
 		return hostUse{reason: endpointsUnknown}
-	case len(keys) > 0:
-		return hostUse{addressUnknown, a.endpoints[keys[0]].azure.ID.Name}
+	case len(unread) > 0:
+		return hostUse{addressUnknown, a.endpoints[slices.Min(unread)].azure.ID.Name}
 	}
 	return hostUse{}
+}
+
+// describeUsers names one of the endpoints that have an IP address, with the virtual network from which a host
+// name reaches it, and counts the others.
+func (a addresses) describeUsers(keys []string) string {
+	first := a.endpoints[slices.Min(keys)].azure
+	text := first.ID.Name
+	if network := first.SubnetID.VirtualNetworkName; network != "" {
+		text += " in the virtual network " + network
+	}
+	if others := len(keys) - 1; others > 0 {
+		text += " (and of " + strconv.Itoa(others) + " more)"
+	}
+	return text
 }
 
 // mayReachCluster reports whether an endpoint carries traffic to a cluster, or may soon.
@@ -116,7 +133,10 @@ func (c *candidate) has(address string) bool {
 
 // addressUnknown reports whether the endpoint could have any IP address. A failed creation may never get one.
 func (c *candidate) addressUnknown() bool {
-	return c.azure.PrivateIPAddress == "" && !c.missing && !c.outOfReach && c.azure.ProvisioningState != privatelink.ProvisioningStateFailed
+	if c.missing || c.outOfReach {
+		return false
+	}
+	return c.azure.PrivateIPAddress == "" && c.azure.ProvisioningState != privatelink.ProvisioningStateFailed
 }
 
 // dead reports whether every read has shown the endpoint's connections as ended.

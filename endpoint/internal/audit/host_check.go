@@ -11,19 +11,51 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// spareWorkingHosts withdraws the verdict on each registration whose host name may be in use.
-func (a *auditing) spareWorkingHosts(ctx context.Context) {
+// surveyHosts returns what the host names of the marked registrations may point to.
+func (a *auditing) surveyHosts(ctx context.Context) addresses {
 	s := a.surveySoFar()
-	inDoubt := func(f Finding) bool { return f.Marks(failure.OriginTiDBCloud) && s.useOf(f.Connection) != hostUse{} }
-	if !slices.ContainsFunc(a.findings, inDoubt) {
-		return
+	if slices.ContainsFunc(a.findings, func(f Finding) bool { return s.useOfMarked(f) != hostUse{} }) {
+		_ = s.read(ctx, a.scope.SubscriptionIDs, &a.rereads) // a failure leaves the survey incomplete, which the advice reports
 	}
-	_ = s.read(ctx, a.scope.SubscriptionIDs, &a.rereads) // a failure leaves the survey incomplete, which the advice reports
+	return s.addresses
+}
+
+// spareHosts withdraws the mark on each registration whose host name may be in use.
+func (a *auditing) spareHosts(known addresses) {
 	for i, f := range a.findings {
-		if inDoubt(f) {
-			a.findings[i].SafeToDelete, a.findings[i].Advice = nil, hostAdvice(f.Connection.Host, s.useOf(f.Connection))
+		if use := known.useOfMarked(f); use != (hostUse{}) {
+			f = f.Spared(use.describe())
+			f.Advice = hostAdvice(f, use)
+			a.findings[i] = f
 		}
 	}
+}
+
+// useOfMarked is useOf for the registration that a finding marks as safe to delete, if there is one.
+func (a addresses) useOfMarked(f Finding) hostUse {
+	if !f.Marks(failure.OriginTiDBCloud) {
+		return hostUse{}
+	}
+	return a.useOf(f.Connection)
+}
+
+// Spared returns a finding that keeps its registration, whose host name may be in use. A dead private
+// endpoint stays marked, because no host name works through it.
+func (f Finding) Spared(use string) Finding {
+	inAzure := f.Marks(failure.OriginAzure)
+	f.SafeToDelete, f.HostNameUse = nil, use
+	if inAzure {
+		f.SafeToDelete = []failure.Origin{failure.OriginAzure}
+	}
+	return f
+}
+
+// Unspared reverses [Finding.Spared], for a caller who knows that the host name is unused.
+func (f Finding) Unspared() Finding {
+	if f.HostNameUse != "" {
+		f.SafeToDelete, f.HostNameUse = append(slices.Clone(f.SafeToDelete), failure.OriginTiDBCloud), ""
+	}
+	return f
 }
 
 // surveySoFar returns a survey with what the audit has already read.
@@ -41,11 +73,15 @@ func (a *auditing) surveySoFar() *survey {
 	return s
 }
 
-func hostAdvice(host string, use hostUse) failure.Advice {
-	subject := failure.Text("the host name " + host + ", which " + use.describe())
-	advice := "make sure that no application uses " + subject + ". Then delete the registration in TiDB Cloud[ with {Endpoint.Unregister}]"
+// hostAdvice returns the remedy of a finding whose registration is spared.
+func hostAdvice(f Finding, use hostUse) failure.Advice {
+	subject := failure.Text("the host name " + f.Connection.Host + ", which " + use.describe())
+	advice := "make sure that no application uses " + subject + ". Then delete the registration in TiDB Cloud[ with {DeleteFindingsOptions.HostNamesUnused}]"
 	if use.reason == addressUnknown || use.reason == endpointsUnknown {
-		return "run the audit again when all endpoints can be read, or " + advice
+		advice = "run the audit again when all endpoints can be read, or " + advice
+	}
+	if f.Marks(failure.OriginAzure) {
+		return "delete the private endpoint in Azure, because it carries no traffic and cannot be repaired. To delete its registration too, " + advice
 	}
 	return advice
 }
@@ -89,6 +125,6 @@ func (h *HostCheck) Use(ctx context.Context, f Finding) (string, error) {
 	case endpointsUnknown:
 		return "", err
 	default:
-		return "its host name " + use.describe(), nil
+		return use.describe(), nil
 	}
 }

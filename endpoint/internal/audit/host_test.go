@@ -83,3 +83,14 @@ func TestHostUse(t *testing.T) {
 		}
 	}
 }
+
+// A list has no IP addresses, and an endpoint that has changed may have been re-created with another one.
+func TestMergedKeepsOnlyTheAddressOfAnUnchangedEndpoint(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ earlierETag, laterETag, want string }{{"1", "1", "10.0.0.9"}, {"1", "2", ""}, {"", "", ""}} {
+		earlier := privatelink.PrivateEndpoint{ETag: test.earlierETag, PrivateIPAddress: "10.0.0.9"}
+		if got := merged(earlier, privatelink.PrivateEndpoint{ETag: test.laterETag}).PrivateIPAddress; got != test.want {
+			t.Errorf("ETags %q and %q: got the address %q, want %q", test.earlierETag, test.laterETag, got, test.want)
+		}
+	}
+}

@@ -1,6 +1,8 @@
 package audit_test
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -65,6 +67,62 @@ func TestAuditSearchesForTheUserOfAnAddress(t *testing.T) {
 			})
 		})
 	}
+}
+
+// denyProject denies the list of one project's endpoints.
+type denyProject struct{ id string }
+
+func (d *denyProject) Do(req *policy.Request) (*http.Response, error) {
+	resp, err := req.Next()
+	if err == nil && d.id != "" && req.Raw().URL.Query().Get("projectId") == d.id {
+		resp.StatusCode = http.StatusForbidden
+	}
+	return resp, err
+}
+
+// Only the list of the leftover's cluster shows the user of its address, although a later project can be listed.
+func TestAuditListsTheClusterIfAnyProjectIsDenied(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		hook, deny := &beforeRead{suffix: "/projects"}, &denyProject{}
+		options := &endpointtest.Options{EndpointState: simulator.EndpointStateGone}
+		options.ClientOptions.PerCallPolicies = []policy.Policy{hook, deny}
+		c := endpointtest.ForTest(t, options)
+		deny.id = c.Simulator.Snapshot().Clusters[0].ProjectID
+		for last := ""; last < deny.id; { // projects are listed in the order of their IDs
+			last = c.Simulator.AddProject("after " + last)
+		}
+		subnet := c.Simulator.AddVirtualNetwork(simulator.VirtualNetwork{SubscriptionID: c.Simulator.AddSubscription(simulator.AzureRoleOwner)})
+		hook.run = func() {
+			hook.run = func() {
+				_, err := c.Simulator.AddEndpoint(simulator.Endpoint{Name: "next", SubnetID: subnet})
+				fixture.Check(t, err)
+			}
+		}
+		if f := findingsOf(t, c)[0]; f.SafeToDelete != nil || !strings.Contains(f.HostNameUse, "the private endpoint next") {
+			t.Errorf("got the marks %v and the use %q, want the registration to be spared", f.SafeToDelete, f.HostNameUse)
+		}
+	})
+}
+
+// The deadline passes while the second subscription is listed.
+func TestAuditReturnsItsFindingsAfterItsDeadline(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDisconnected})
+		slow := c.Simulator.AddSubscription(simulator.AzureRoleOwner)
+		fixture.Check(t, c.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "/subscriptions/" + slow + "/**", Delay: time.Hour}))
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		scope := endpoint.AuditScope{SubscriptionIDs: []string{c.Spec.SubnetID.SubscriptionID, slow}, ClusterIDs: []string{c.Spec.NodeGroup.Cluster}}
+		audit, err := c.Client.Audit(ctx, scope, nil)
+		if !errors.Is(err, context.DeadlineExceeded) || audit == nil || len(audit.Findings) != 1 {
+			t.Fatalf("got %+v and %v, want one finding and a timeout", audit, err)
+		}
+		if f := audit.Findings[0]; f.Kind != endpoint.FindingKindDead || f.SafeToDelete != nil || f.HostNameUse != "" {
+			t.Errorf("got %+v, want a Dead finding that cannot be deleted", f)
+		}
+	})
 }
 
 // The second read of the later candidate takes so long that the first could have become Active unnoticed.

@@ -16,15 +16,22 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
+// Options mirrors endpoint.DeleteFindingsOptions.
+type Options struct {
+	DryRun          bool
+	HostNamesUnused bool
+}
+
 // Result is the outcome in an endpoint.DeleteFindingsResult.
 type Result struct {
-	Effects effects.Endpoint
-	Skipped string
-	Err     error
+	Effects     effects.Endpoint
+	Skipped     string
+	Err         error
+	HostNameUse string
 }
 
 // Delete implements endpoint.Client.DeleteFindings. It yields the index and the result of each finding.
-func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dryRun bool) iter.Seq2[int, Result] {
+func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, options Options) iter.Seq2[int, Result] {
 	return func(yield func(int, Result) bool) {
 		var failed error // the first one, for the span
 		ctx, end := c.StartSpan(pipeline.With(ctx, pipeline.Call{WillChange: true}), "Client.DeleteFindings")
@@ -41,35 +48,55 @@ func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, dry
 
 		var ready []*target
 		hosts := audit.NewHostCheck(c.Client, findings)
-		for _, t := range targetsOf(findings) {
-			if err := cmp.Or(c.RequireAzure("delete finding"), t.check()); err == nil && !dryRun {
+		for _, t := range targetsOf(findings, options.HostNamesUnused) {
+			if err := cmp.Or(c.RequireAzure("delete finding"), t.check()); err == nil && !options.DryRun {
 				ready = append(ready, t)
-			} else if !report(t, resultOf(effects.Endpoint{}, err)) {
+			} else if !report(t, t.result(effects.Endpoint{}, err)) {
 				return
 			}
 		}
 		for _, batch := range batches(ready) {
-			removals := make([]fleet.Removal, len(batch))
-			for i, t := range batch {
-				checkHost := func(ctx context.Context) error { return t.checkHost(ctx, hosts) }
-				removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal(), Precondition: checkHost}
-			}
-			ctx, record := effects.NewContext(ctx)
-			for i, err := range fleet.RemoveAll(ctx, c, removals) {
-				if !report(batch[i], resultOf(record.Of(batch[i].spec.EndpointID), err)) {
-					return
-				}
+			if !remove(ctx, c, batch, hosts, report) {
+				return
 			}
 		}
 	}
 }
 
-// resultOf reports an endpoint that fails the ownership check or a check of this package as skipped.
-func resultOf(did effects.Endpoint, err error) Result {
-	if errors.Is(err, failure.ErrMismatch) {
-		return Result{Effects: did, Skipped: errs.Found(err)}
+// remove deletes a batch and reports each result. It stops and returns false if report does.
+func remove(ctx context.Context, c *runner.Client, batch []*target, hosts *audit.HostCheck, report func(*target, Result) bool) bool {
+	ctx, record := effects.NewContext(ctx)
+	removals := make([]fleet.Removal, len(batch))
+	for i, t := range batch {
+		checkHost := func(ctx context.Context) error { return t.checkHost(ctx, hosts) }
+		removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal(), Precondition: checkHost}
 	}
-	return Result{Effects: did, Err: err}
+	var onlyInAzure []*target
+	for i, err := range fleet.RemoveAll(ctx, c, removals) {
+		t := batch[i]
+		if t.lateUse != "" && t.Marks(failure.OriginTiDBCloud) {
+			// As in the audit, the host name protects only the registration.
+			if t.Finding = t.Spared(t.lateUse); t.Marks(failure.OriginAzure) {
+				onlyInAzure = append(onlyInAzure, t)
+				continue
+			}
+		}
+		if !report(t, t.result(record.Of(t.spec.EndpointID), err)) {
+			return false
+		}
+	}
+	return len(onlyInAzure) == 0 || remove(ctx, c, onlyInAzure, hosts, report)
+}
+
+// result reports an endpoint that fails the ownership check or a check of this package as skipped.
+func (t *target) result(did effects.Endpoint, err error) Result {
+	if err == nil {
+		err = t.hostError()
+	}
+	if errors.Is(err, failure.ErrMismatch) {
+		return Result{Effects: did, Skipped: errs.Found(err), HostNameUse: t.HostNameUse}
+	}
+	return Result{Effects: did, Err: err, HostNameUse: t.HostNameUse}
 }
 
 // batches splits targets so that no batch has an endpoint ID twice. An ID can have orphaned registrations in

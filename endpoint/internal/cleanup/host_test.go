@@ -102,16 +102,108 @@ func TestAuditAndLastCheckAgreeOnHostNames(t *testing.T) {
 	}
 }
 
-// The dead endpoint still has its IP address, but its host name reaches the cluster from another virtual network.
-func TestHostNameThatWorksInAnotherNetworkStays(t *testing.T) {
-	for name, prepare := range map[string]setup{"resource ID": steps(connect, reject), "alias": rejectedAlias} {
-		run(t, name, prepare, func(t *testing.T, w *fixture.Clouds) {
-			saved := audit(t, w)
-			subnet := w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "standby", AddressPrefix: "10.0.0.0/24"})
-			_, err := w.Sim.AddEndpoint(simulator.Endpoint{Name: "next", SubnetID: subnet, PrivateIPAddress: saved[0].Connection.PrivateIPAddress})
-			fixture.Check(t, err)
-			mustSkip(t, w, saved, "the IP address of the private endpoint next")
-			mustSkip(t, w, audit(t, w), "did not mark it")
+// overlap gives the IP address of the endpoint under test to a working endpoint in another virtual network.
+func overlap(t *testing.T, w *fixture.Clouds) {
+	subnet := w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "standby"})
+	_, err := w.Sim.AddEndpoint(simulator.Endpoint{Name: "next", SubnetID: subnet, PrivateIPAddress: freedAddress})
+	fixture.Check(t, err)
+}
+
+const reachesStandby = "points to the IP address of the private endpoint next in the virtual network standby and may still work"
+
+var deadEndpoints = map[string]setup{"resource ID": steps(connect, reject), "alias": rejectedAlias}
+
+// The dead endpoint's host name reaches the cluster from another virtual network, so only its registration stays.
+func TestDeadEndpointInOverlappingNetworkIsDeletedInAzure(t *testing.T) {
+	for name, prepare := range deadEndpoints {
+		run(t, name, steps(prepare, overlap), func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)
+			if f := findings[0]; !slices.Equal(f.SafeToDelete, []endpoint.Origin{endpoint.OriginAzure}) || f.HostNameUse != reachesStandby {
+				t.Errorf("got the marks %v and the use %q", f.SafeToDelete, f.HostNameUse)
+			}
+			if r := mustDelete(t, w, findings)[0]; r.Deleted != (endpoint.Deleted{PrivateEndpoint: true}) || r.HostNameUse != reachesStandby {
+				t.Errorf("deleted %+v with the use %q, want only the private endpoint", r.Deleted, r.HostNameUse)
+			}
+			mustSkip(t, w, orphanOf(t, w), "did not mark it")
+		})
+		run(t, name+", overlap after the audit", prepare, func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)
+			overlap(t, w)
+			r := deleteAll(t.Context(), t, w, findings)[0]
+			fixture.Check(t, r.Err)
+			if r.Deleted != (endpoint.Deleted{PrivateEndpoint: true}) || r.Skipped != "its host name "+reachesStandby || r.HostNameUse != reachesStandby {
+				t.Errorf("deleted %+v with Skipped %q and the use %q, want only the private endpoint", r.Deleted, r.Skipped, r.HostNameUse)
+			}
+			mustSkip(t, w, orphanOf(t, w), "did not mark it")
+		})
+	}
+}
+
+func deleteWithUnusedHosts(t *testing.T, w *fixture.Clouds, findings []endpoint.Finding) endpoint.DeleteFindingsResult {
+	t.Helper()
+	r := slices.Collect(w.Client.DeleteFindings(t.Context(), findings[:1], &endpoint.DeleteFindingsOptions{HostNamesUnused: true}))[0]
+	fixture.Check(t, r.Err)
+	return r
+}
+
+func TestHostNamesUnusedFinishesTheCleanup(t *testing.T) {
+	both := endpoint.Deleted{PrivateEndpoint: true, Registration: true}
+	for name, test := range map[string]struct {
+		before, after setup // the audit
+		want          endpoint.Deleted
+	}{
+		"orphaned":                {steps(orphaned, overlap), steps(), endpoint.Deleted{Registration: true}},
+		"overlap after the audit": {orphaned, overlap, endpoint.Deleted{Registration: true}},
+		"dead":                    {steps(connect, reject, overlap), steps(), both},
+		"dead, by alias":          {steps(rejectedAlias, overlap), steps(), both},
+	} {
+		run(t, name, test.before, func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)
+			test.after(t, w)
+			if r := deleteWithUnusedHosts(t, w, findings); r.Deleted != test.want || r.Skipped+r.HostNameUse != "" {
+				t.Errorf("deleted %+v with Skipped %q and the use %q, want %+v", r.Deleted, r.Skipped, r.HostNameUse, test.want)
+			}
+			if left, working := audit(t, w), w.Active(t); len(left) != 0 || working != 2 {
+				t.Errorf("got %d working endpoints and the findings %+v, want 2 and none", working, left)
+			}
+		})
+	}
+}
+
+func TestHostNamesUnusedLiftsNoOtherCheck(t *testing.T) {
+	unconfirmed := func(t *testing.T, w *fixture.Clouds) []endpoint.Finding {
+		scope := endpoint.AuditScope{SubscriptionIDs: []string{w.Spec.SubnetID.SubscriptionID}, ClusterIDs: []string{w.Cluster.ClusterID}}
+		result, err := w.Client.Audit(t.Context(), scope, &endpoint.AuditOptions{Interval: -1})
+		fixture.Check(t, err)
+		return result.Findings
+	}
+	replaced := func(t *testing.T, w *fixture.Clouds) []endpoint.Finding {
+		findings := audit(t, w)
+		steps(disconnect, connect)(t, w)
+		return findings
+	}
+	forged := func(t *testing.T, w *fixture.Clouds) []endpoint.Finding {
+		findings := audit(t, w) // the working endpoint is a duplicate
+		findings[0].Kind, findings[0].HostNameUse = endpoint.FindingKindNoPrivateEndpoint, reachesStandby
+		return findings
+	}
+	for name, test := range map[string]struct {
+		prepare  setup
+		findings func(*testing.T, *fixture.Clouds) []endpoint.Finding
+		reason   string
+	}{
+		"working":             {connect, audit, "did not mark it"},
+		"working, but edited": {connect, forged, "changed since the audit"},
+		"unconfirmed":         {orphaned, unconfirmed, "did not mark it"},
+		"orphan, replaced":    {orphaned, replaced, "changed since the audit"},
+		"dead, replaced":      {steps(connect, reject), replaced, "changed since the audit"},
+	} {
+		run(t, name, steps(test.prepare, overlap), func(t *testing.T, w *fixture.Clouds) {
+			findings := test.findings(t, w)
+			from := len(w.Sim.Journal())
+			if r := deleteWithUnusedHosts(t, w, findings); !strings.Contains(r.Skipped, test.reason) || w.ChangesSince(from) != nil {
+				t.Errorf("got Skipped %q and the changes %v, want %q and none", r.Skipped, w.ChangesSince(from), test.reason)
+			}
 		})
 	}
 }

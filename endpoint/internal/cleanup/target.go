@@ -17,18 +17,24 @@ type target struct {
 	audit.Finding
 	indexes []int      // of the findings
 	spec    model.Spec // set by check
+
+	hostUnused bool   // the caller has stated that no application uses the host name
+	lateUse    string // the use of the host name that checkHost has found, although the audit did not
 }
 
-func targetsOf(findings []audit.Finding) (targets []*target) {
+func targetsOf(findings []audit.Finding, hostsUnused bool) (targets []*target) {
 	type key struct {
 		endpoint, networkInterface, registration string
 		inAzure, inTiDBCloud                     bool
 	}
 	known := map[key]*target{}
 	for i, f := range findings {
+		if hostsUnused {
+			f = f.Unspared()
+		}
 		k := key{strings.ToLower(f.EndpointID), f.NetworkInterfaceID, f.Connection.ID, f.Marks(failure.OriginAzure), f.Marks(failure.OriginTiDBCloud)}
 		if known[k] == nil {
-			known[k] = &target{Finding: f}
+			known[k] = &target{Finding: f, hostUnused: hostsUnused}
 			targets = append(targets, known[k])
 		}
 		known[k].indexes = append(known[k].indexes, i)
@@ -76,11 +82,23 @@ func (t *target) connectsByAlias() bool {
 
 // checkHost returns an error if the registration's host name may be in use.
 func (t *target) checkHost(ctx context.Context, hosts *audit.HostCheck) error {
+	if t.hostUnused {
+		return nil
+	}
 	use, err := hosts.Use(ctx, t.Finding)
 	if use != "" {
-		return t.skip(use)
+		t.lateUse = use
+		return t.hostError()
 	}
 	return errs.Wrap("check the host name of", t.EndpointID, err)
+}
+
+// hostError returns why checkHost has kept the registration, or nil if it has not.
+func (t *target) hostError() error {
+	if t.lateUse == "" {
+		return nil
+	}
+	return t.skip("its host name " + t.lateUse)
 }
 
 func (t *target) goal() decide.Goal {

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
@@ -41,6 +44,7 @@ type findingView struct {
 	SafeToDelete     []endpoint.Origin `json:"safeToDelete"`
 	Command          string            `json:"command"` // that mends it
 	State            string            `json:"state"`
+	hostView
 }
 
 func viewFinding(f endpoint.Finding, command string) findingView {
@@ -48,8 +52,11 @@ func viewFinding(f endpoint.Finding, command string) findingView {
 		Kind: string(f.Kind), EndpointID: f.EndpointID, Cluster: f.NodeGroup.Cluster, NodeGroup: f.NodeGroup.ID,
 		SubnetID: f.SubnetID.String(), ServiceID: f.ServiceID, ConnectionStatus: string(f.ConnectionStatus), Status: string(f.Connection.Status),
 		Found: f.Found, Remedy: f.Remedy, SafeToDelete: append([]endpoint.Origin{}, f.SafeToDelete...), Command: command, State: string(f.State),
+		hostView: viewHost(f.Connection, f.HostNameUse),
 	}
 }
+
+const incompleteWarning = "the audit timed out, so these findings are incomplete"
 
 func Audit(a *base.App) *cobra.Command {
 	var subscriptions, clusters []string
@@ -76,7 +83,11 @@ With --delete, the command lists what is safe to delete, prompts for confirmatio
 scripts, pass --yes. By default, it deletes only orphaned registrations and dead endpoints, because
 somebody may still be setting up an unregistered endpoint. It skips anything that has changed since
 the audit, and you can run it again after an interruption. The exit code is 3 if a selected finding
-remains because it was skipped or because you passed --dry-run.`,
+remains because it was skipped or because you passed --dry-run.
+
+A registration is kept if a live endpoint has its IP address, even in another virtual network,
+because its host name may still work. A dead endpoint is then deleted only in Azure. Check the host
+name, and then run the command in the warning, which has --host-names-unused.`,
 		Examples: []string{
 			"# Audit the endpoints of all clusters in one subscription", `audit --all-clusters --subscription "$SUBSCRIPTION_ID"`,
 			"# Try it on the simulator, without an account", "audit --simulator",
@@ -128,16 +139,24 @@ remains because it was skipped or because you passed --dry-run.`,
 			}
 			audit, err := s.Client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
 			if err == nil && deletion.on && deletion.mayBeHalfDeleted(audit) {
-				audit, err = auditLater(ctx, s, scope, interval)
+				var later *endpoint.Audit
+				later, err = auditLater(ctx, s, scope, interval)
+				audit = cmp.Or(later, audit) // without a later audit, the context has ended and nothing is deleted
 			}
-			if audit == nil || err != nil && pipeline.Ended(ctx) != nil {
+			if audit == nil || err != nil && errors.Is(ctx.Err(), context.Canceled) {
 				return nil, err
 			}
 			audit = s.Words.Audit(audit)
 			if len(clusters) > 0 {
 				warnings = append(warnings, onlyClusters(audit, scope.ClusterIDs)...)
 			}
-			if deletion.on {
+			timedOut := err != nil && pipeline.Ended(ctx) != nil
+			switch {
+			case timedOut && len(audit.Findings) == 0:
+				return nil, err // an empty list would look like a clean audit
+			case timedOut && deletion.on:
+				return deletion.skipAll(a, s, audit), err
+			case deletion.on:
 				if len(clusters) > 0 {
 					warnings = append(warnings, missingCluster(err)...)
 				}
@@ -152,7 +171,7 @@ remains because it was skipped or because you passed --dry-run.`,
 			}
 			endpoints := byEndpoint(audit.Findings)
 			d := auditDocument(newFixCommands(ctx, a, s), audit, endpoints)
-			d.Warnings = append(warnings, pausedClusters(ctx, s, scope.ClusterIDs)...)
+			d.Warnings = slices.Concat(warnings, pausedClusters(ctx, s, scope.ClusterIDs), sparedWarnings(suggest.New(a, s), audit.Findings))
 			if omitted := len(endpoints) - len(d.Names); omitted > 0 && a.Output == output.FormatName {
 				d.Warnings = append(d.Warnings, fmt.Sprintf("omitted %s that may not be safe to delete; to see all findings, use another output format", problem.Counted(omitted, "endpoint")))
 			}
@@ -160,6 +179,9 @@ remains because it was skipped or because you passed --dry-run.`,
 				d.Cluster = scope.ClusterIDs[0]
 			}
 			switch {
+			case timedOut:
+				d.Warnings = append(d.Warnings, incompleteWarning)
+				return d, err
 			case len(audit.Findings) > 0:
 				err = cmp.Or(err, exit.ErrPending)
 			case err != nil:
@@ -193,9 +215,10 @@ func orDefault(values []string, value string) []string {
 	return []string{value}
 }
 
-func originsOf(f endpoint.Finding) (all []string) {
-	for _, cloud := range f.SafeToDelete {
+func joinOrigins(clouds []endpoint.Origin, separator string) string {
+	var all []string
+	for _, cloud := range clouds {
 		all = append(all, string(cloud))
 	}
-	return all
+	return strings.Join(all, separator)
 }

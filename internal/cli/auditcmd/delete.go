@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -31,6 +32,7 @@ const deletableKindNames = "NoPrivateEndpoint, Dead, NotRegistered or Duplicate"
 // deleteOptions are --delete and the flags that require it.
 type deleteOptions struct {
 	on, yes, dryRun        bool
+	hostsUnused            bool
 	kindFlag, endpointFlag []string
 
 	kinds     []endpoint.FindingKind
@@ -41,12 +43,17 @@ func (o *deleteOptions) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.on, "delete", false, "Delete the endpoints and registrations that are safe to delete")
 	flags.StringArrayVar(&o.kindFlag, "kind", nil, "With --delete, the `kind` of finding to delete: "+deletableKindNames+" (repeatable, default NoPrivateEndpoint,Dead)")
 	flags.StringArrayVar(&o.endpointFlag, "endpoint", nil, "With --delete, delete only the endpoint with this resource `ID` (repeatable)")
+	flags.BoolVar(&o.hostsUnused, "host-names-unused", false,
+		"With --delete and --endpoint, state that no application uses those endpoints' host names, and delete their leftover registrations even if another endpoint has the same IP address")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "With --delete, show what would be deleted without deleting it")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "With --delete, do not prompt for confirmation")
 }
 
 // parse checks the flags, and sets kinds and endpoints.
 func (o *deleteOptions) parse(interactive bool) (err error) {
+	if o.hostsUnused && (!o.on || len(o.endpointFlag) == 0) {
+		return errors.New("--host-names-unused requires --delete, and an --endpoint for each endpoint whose host name you have checked")
+	}
 	if !o.on {
 		if o.yes || o.dryRun || len(o.kindFlag)+len(o.endpointFlag) > 0 {
 			return errors.New("--kind, --endpoint, --dry-run and --yes require --delete")
@@ -125,12 +132,13 @@ func (o *deleteOptions) mayBeHalfDeleted(audit *endpoint.Audit) bool {
 // run deletes the selected findings of an audit. It prints warnings first, because they can affect the answer.
 func (o *deleteOptions) run(ctx context.Context, a *base.App, s *session.Session, audit *endpoint.Audit, warnings []string) (*output.Document, error) {
 	findings, omitted := o.selectFindings(audit.Findings)
-	for _, warning := range slices.Concat(warnings, omitted) {
-		s.Warn(warning)
-	}
-	report := deletionReport{words: s.Words, planned: true, results: make([]endpoint.DeleteFindingsResult, len(findings))}
-	for result := range s.Client.DeleteFindings(ctx, findings, &endpoint.DeleteFindingsOptions{DryRun: true}) {
+	report := o.newReport(a, s)
+	report.results = make([]endpoint.DeleteFindingsResult, len(findings))
+	for result := range s.Client.DeleteFindings(ctx, findings, &endpoint.DeleteFindingsOptions{DryRun: true, HostNamesUnused: o.hostsUnused}) {
 		report.results[result.Index] = result
+	}
+	for _, warning := range slices.Concat(warnings, omitted, hostWarnings(report)) {
+		s.Warn(warning)
 	}
 	if o.dryRun || report.count(resultPlanned) == 0 {
 		return report.document(), report.err(ctx)
@@ -142,7 +150,7 @@ func (o *deleteOptions) run(ctx context.Context, a *base.App, s *session.Session
 	s.Progress.TallyStep = string(endpoint.StepDelete)
 	s.Progress.Count(report.count(resultPlanned), "deleted")
 	report.planned = false
-	for result := range s.Client.DeleteFindings(ctx, findings, nil) {
+	for result := range s.Client.DeleteFindings(ctx, findings, &endpoint.DeleteFindingsOptions{HostNamesUnused: o.hostsUnused}) {
 		report.results[result.Index] = result
 		if result.Skipped == "" {
 			s.Progress.Counted(result.Err == nil)
@@ -150,6 +158,27 @@ func (o *deleteOptions) run(ctx context.Context, a *base.App, s *session.Session
 	}
 	s.Progress.Total()
 	return report.document(), report.err(ctx)
+}
+
+// skipAll returns the report of a run that deletes nothing because its audit has timed out, or nil if the audit
+// has no selected finding.
+func (o *deleteOptions) skipAll(a *base.App, s *session.Session, audit *endpoint.Audit) *output.Document {
+	findings, _ := o.selectFindings(audit.Findings)
+	if len(findings) == 0 {
+		return nil
+	}
+	report := o.newReport(a, s)
+	for _, f := range findings {
+		report.results = append(report.results, endpoint.DeleteFindingsResult{Finding: f, Skipped: "the audit timed out"})
+	}
+	d := report.document()
+	d.Warnings = []string{incompleteWarning + ", and nothing was deleted"}
+	return d
+}
+
+// newReport returns an empty plan.
+func (o *deleteOptions) newReport(a *base.App, s *session.Session) deletionReport {
+	return deletionReport{words: s.Words, suggester: suggest.New(a, s), hostsUnused: o.hostsUnused, planned: true}
 }
 
 // confirm shows the planned deletions, and prompts unless --yes is set.
@@ -166,7 +195,11 @@ func (o *deleteOptions) confirm(ctx context.Context, a *base.App, s *session.Ses
 	if o.yes {
 		return nil
 	}
-	answer, err := a.Ask(ctx, fmt.Sprintf("Delete %s? [y/N] ", problem.Counted(plan.count(resultPlanned), "endpoint")))
+	subject := problem.Counted(plan.count(resultPlanned), "endpoint")
+	if o.hostsUnused {
+		subject += " and the host names above"
+	}
+	answer, err := a.Ask(ctx, "Delete "+subject+"? [y/N] ")
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}

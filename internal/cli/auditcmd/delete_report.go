@@ -1,15 +1,16 @@
 package auditcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
@@ -35,13 +36,16 @@ type deletionView struct {
 	Result       string            `json:"result"`
 	Reason       string            `json:"reason"` // why the endpoint was skipped
 	problem.View
+	hostView
 }
 
 // deletionReport is the plan or the outcome of --delete.
 type deletionReport struct {
-	words   problem.Words
-	planned bool // the results are those of a dry run
-	results []endpoint.DeleteFindingsResult
+	words       problem.Words
+	suggester   suggest.Suggester
+	hostsUnused bool // --host-names-unused is set
+	planned     bool // the results are those of a dry run
+	results     []endpoint.DeleteFindingsResult
 }
 
 func (r deletionReport) label(result endpoint.DeleteFindingsResult) string {
@@ -65,31 +69,59 @@ func (r deletionReport) count(label string) (n int) {
 	return n
 }
 
+// clouds returns the clouds from which a finding is deleted.
+func (r deletionReport) clouds(f endpoint.Finding) []endpoint.Origin {
+	clouds := append([]endpoint.Origin{}, f.SafeToDelete...)
+	if r.hostsUnused && f.HostNameUse != "" {
+		clouds = append(clouds, endpoint.OriginTiDBCloud)
+	}
+	return clouds
+}
+
+// explanation returns why a part of an endpoint remains, or "" if none does or an error explains it.
+func (r deletionReport) explanation(result endpoint.DeleteFindingsResult) string {
+	f := result.Finding
+	switch {
+	case len(r.clouds(f)) == 0:
+		return "skipped because " + result.Skipped + "; " + f.Remedy
+	case result.Skipped != "" && !result.Deleted.PrivateEndpoint:
+		return "skipped because " + result.Skipped
+	case result.Skipped != "":
+		return "the private endpoint was deleted, but the registration remains because " + result.Skipped
+	case result.HostNameUse != "":
+		return "the registration remains in TiDB Cloud, because its host name " + f.Connection.Host + " " + result.HostNameUse
+	}
+	return ""
+}
+
 func (r deletionReport) document() *output.Document {
 	d := &output.Document{}
 	views := []deletionView{}
 	rows := [][]string{{"ENDPOINT", "FINDING", "DELETE FROM", "RESULT"}}
-	var skipped output.Explanations
+	var remains output.Explanations
+	var latest []endpoint.Finding
 	for _, result := range r.results {
 		f := result.Finding
 		view := deletionView{
 			Kind: string(f.Kind), EndpointID: f.EndpointID, Cluster: f.NodeGroup.Cluster, NodeGroup: f.NodeGroup.ID,
-			SafeToDelete: append([]endpoint.Origin{}, f.SafeToDelete...), Result: r.label(result), Reason: result.Skipped, View: r.words.Failure(result.Err),
+			SafeToDelete: r.clouds(f), Result: r.label(result), Reason: result.Skipped, View: r.words.Failure(result.Err),
+			hostView: viewHost(f.Connection, cmp.Or(result.HostNameUse, f.HostNameUse)),
 		}
-		switch {
-		case len(f.SafeToDelete) == 0:
+		if len(view.SafeToDelete) == 0 {
 			view.Remedy = f.Remedy
-			skipped.Add(f.EndpointID, "skipped because "+result.Skipped+"; "+f.Remedy)
-		case result.Skipped != "":
-			skipped.Add(f.EndpointID, "skipped because "+result.Skipped)
-		case result.Err == nil && f.State != endpoint.StateOtherService: // that ID belongs to an endpoint that remains
+		}
+		if text := r.explanation(result); text != "" {
+			remains.Add(f.EndpointID, text)
+		} else if result.Err == nil && f.State != endpoint.StateOtherService { // that ID belongs to an endpoint that remains
 			d.Names = append(d.Names, f.EndpointID)
 		}
 		views = append(views, view)
-		rows = append(rows, []string{f.EndpointID, view.Kind, strings.Join(originsOf(f), ","), view.Result})
+		rows = append(rows, []string{f.EndpointID, view.Kind, joinOrigins(view.SafeToDelete, ","), view.Result})
+		f.HostNameUse = result.HostNameUse
+		latest = append(latest, f)
 	}
 	d.Data = deletionsView{views}
-	d.Warnings = skipped.Lines()
+	d.Warnings = append(remains.Lines(), sparedWarnings(r.suggester, latest)...)
 	if len(views) == 0 {
 		d.Next = "Nothing to delete.\n"
 	}

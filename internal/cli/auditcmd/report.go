@@ -32,10 +32,11 @@ func byEndpoint(findings []endpoint.Finding) (all []auditedEndpoint) {
 }
 
 // disposable reports whether everything with the endpoint's ID can be deleted. That excludes an orphaned
-// registration whose ID now belongs to an endpoint of another service.
+// registration whose ID now belongs to an endpoint of another service, and a dead endpoint whose
+// registration is spared.
 func (e auditedEndpoint) disposable() bool {
 	return slices.ContainsFunc(e.findings, func(f endpoint.Finding) bool {
-		return len(f.SafeToDelete) > 0 && f.State != endpoint.StateOtherService
+		return len(f.SafeToDelete) > 0 && f.State != endpoint.StateOtherService && f.HostNameUse == ""
 	})
 }
 
@@ -55,9 +56,9 @@ func auditDocument(fixes fixCommands, audit *endpoint.Audit, endpoints []audited
 		fix, state := e.findings[0], string(e.findings[0].State)
 		for _, f := range e.findings {
 			command := fixes.command(f, e, "connect")
-			rows = append(rows, []string{short[e.id], state, string(f.Kind), strings.Join(originsOf(f), ", ")})
+			rows = append(rows, []string{short[e.id], state, string(f.Kind), joinOrigins(f.SafeToDelete, ", ")})
 			view.Findings = append(view.Findings, viewFinding(f, command))
-			d.Cells = append(d.Cells, []string{f.EndpointID, state, string(f.Kind), strings.Join(originsOf(f), ","), command})
+			d.Cells = append(d.Cells, []string{f.EndpointID, state, string(f.Kind), joinOrigins(f.SafeToDelete, ","), command})
 			if f.Kind != endpoint.FindingKindNotRegistered && len(f.SafeToDelete) > 0 {
 				fix = f
 			}

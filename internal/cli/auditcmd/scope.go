@@ -142,7 +142,9 @@ func (b fixCommands) command(f endpoint.Finding, e auditedEndpoint, register str
 		verb = "disconnect"
 	}
 	var w locate.Properties
-	if subnet, err := (locate.Names{}).SubnetID(b.defaults, b.defaults.Subnet); verb == "connect" && b.defaults.Subnet != "" && (err != nil || !subnet.Equal(f.SubnetID)) {
+	subnet, err := locate.Names{}.SubnetID(b.defaults, b.defaults.Subnet)
+	otherDefault := b.defaults.Subnet != "" && (err != nil || !subnet.Equal(f.SubnetID))
+	if verb == "connect" && otherDefault {
 		w.Subnet = f.SubnetID.String()
 	}
 	if verb == "disconnect" && f.SubnetID.Name != "" { // the name may be reused before the command is run

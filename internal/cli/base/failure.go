@@ -146,6 +146,9 @@ func WordsOf(c *cobra.Command) problem.Words {
 	if c.Name() == "fleet" {
 		maps.Copy(w, FleetWords())
 	}
+	if c.Name() == "audit" {
+		w[endpoint.TermHostNamesUnused] = "--delete, --endpoint and --host-names-unused"
+	}
 	if c.Flags().Lookup("node-group") != nil {
 		w[endpoint.TermNodeGroup] = "--cluster and --node-group"
 	}

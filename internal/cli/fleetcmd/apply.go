@@ -81,7 +81,7 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 	distinguishNames(d.Tabulate(rows).Rows[1:], items)
 	c.logResult(d, items)
 	if c.run.NeedsCleanup() {
-		c.app.ResumeAdvice = "Run the audit command in the warning, because the fleet command cannot delete those registrations. Then apply any remaining changes:"
+		c.app.ResumeAdvice = "Run each audit command in the warnings, because the fleet command cannot delete those registrations. Then apply any remaining changes:"
 	}
 	err = errorOf(ctx, items)
 	if err == nil && errors.Is(context.Cause(ctx), problem.ErrInterrupted) {

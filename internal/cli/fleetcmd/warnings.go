@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
@@ -32,8 +33,17 @@ func (c *command) worded(warnings []fleetrun.Warning) (texts []string) {
 			text += "run: " + c.cleanupCommand(*w.Cleanup)
 		}
 		texts = append(texts, text)
+		texts = append(texts, c.leftoverWarnings(w.Leftovers)...)
 	}
 	return texts
+}
+
+func (c *command) leftoverWarnings(specs []endpoint.Spec) []string {
+	var leftovers []suggest.Leftover
+	for _, spec := range specs {
+		leftovers = append(leftovers, suggest.Leftover{ID: spec.EndpointID, Cluster: spec.NodeGroup.Cluster})
+	}
+	return suggest.New(c.app, c.session).UnusedHostWarnings(leftovers)
 }
 
 func (c *command) unshown(warnings []string) []string {

@@ -10,28 +10,38 @@ import (
 // NeedsCleanup reports whether the run may have left registrations that another run would not delete.
 func (r *Run) NeedsCleanup() bool { return len(r.leftovers) > 0 }
 
-// cleanupWarning returns one warning about all registrations without a private endpoint, whether the plan
-// has found them or this run has left them. It returns nil if there are none.
-func (r *Run) cleanupWarning() []Warning {
-	orphans := slices.Clone(r.leftovers)
-	for _, o := range r.deletions.Orphans {
-		orphans = append(orphans, endpoint.Spec{EndpointID: o.PrivateEndpointID, NodeGroup: o.NodeGroup})
+// cleanupWarnings returns the warnings about the registrations without a private endpoint.
+func (r *Run) cleanupWarnings() (warnings []Warning) {
+	if len(r.deletions.Orphans) > 0 {
+		warnings = append(warnings, r.orphanWarning())
 	}
-	if len(orphans) == 0 {
-		return nil
+	if len(r.leftovers) > 0 {
+		var names []string
+		for _, spec := range r.leftovers {
+			names = append(names, spec.EndpointID.Name)
+		}
+		warnings = append(warnings, Warning{Text: listOf(names) + stillRegistered, Leftovers: r.leftovers})
 	}
+	return warnings
+}
+
+const stillRegistered = ": still registered in TiDB Cloud, but the private endpoint may be gone, and without its tags the fleet cannot delete the registration"
+
+// orphanWarning returns the warning about the registrations that the plan has found. They may be anybody's, so
+// it does not offer to override the check of their host names.
+func (r *Run) orphanWarning() Warning {
 	var names, clusters, subscriptions []string
-	for _, spec := range orphans {
-		names = append(names, spec.EndpointID.Name)
-		clusters = append(clusters, spec.NodeGroup.Cluster)
-		subscriptions = append(subscriptions, strings.ToLower(spec.EndpointID.SubscriptionID))
+	for _, o := range r.deletions.Orphans {
+		names = append(names, o.Name)
+		clusters = append(clusters, o.NodeGroup.Cluster)
+		subscriptions = append(subscriptions, strings.ToLower(o.SubscriptionID))
 	}
 	slices.Sort(clusters)
 	slices.Sort(subscriptions)
-	return []Warning{{
-		Text:    listOf(names) + ": still registered in TiDB Cloud, but the private endpoint may be gone, and without its tags the fleet cannot delete the registration; to check and delete such registrations, ",
+	return Warning{
+		Text:    listOf(names) + stillRegistered + "; to check and delete such registrations, ",
 		Cleanup: &endpoint.AuditScope{ClusterIDs: slices.Compact(clusters), SubscriptionIDs: slices.Compact(subscriptions)},
-	}}
+	}
 }
 
 // warnOfUnchecked warns of the registrations that the plan could not check.

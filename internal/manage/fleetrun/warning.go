@@ -20,6 +20,9 @@ type Warning struct {
 	Disconnect *endpoint.Spec
 	// Cleanup is where the user should delete the registrations that have no private endpoint.
 	Cleanup *endpoint.AuditScope
+	// Leftovers are the endpoints that this run has deleted only in Azure. The user should check their host
+	// names, and then delete their registrations.
+	Leftovers []endpoint.Spec
 }
 
 // String words the warning for Go programs.
@@ -32,12 +35,19 @@ func (w Warning) String() string {
 	case w.Cleanup != nil:
 		return fmt.Sprintf("%scall Client.Audit for the clusters %s and the subscriptions %s, and pass the NoPrivateEndpoint findings to Client.DeleteFindings",
 			w.Text, w.Cleanup.ClusterIDs, w.Cleanup.SubscriptionIDs)
+	case len(w.Leftovers) > 0:
+		var registrations []string
+		for _, spec := range w.Leftovers {
+			registrations = append(registrations, fmt.Sprintf("%s at %s", spec.EndpointID, spec.NodeGroup))
+		}
+		return fmt.Sprintf("%s; call Client.Audit, check that no application uses the host names, and call Client.DeleteFindings with HostNamesUnused for the findings of %s",
+			w.Text, strings.Join(registrations, ", "))
 	}
 	return w.Text.String()
 }
 
 // Warnings returns the warnings so far.
-func (r *Run) Warnings() []Warning { return slices.Concat(r.warnings, r.cleanupWarning()) }
+func (r *Run) Warnings() []Warning { return slices.Concat(r.warnings, r.cleanupWarnings()) }
 
 func (r *Run) warn(w Warning) {
 	if !slices.ContainsFunc(r.warnings, func(other Warning) bool { return other.Text == w.Text && other.String() == w.String() }) {

@@ -399,7 +399,7 @@ func TestAuditSparesAWorkingHostName(t *testing.T) {
 				w.reject(w.Spec)
 				time.Sleep(time.Hour)
 			},
-			findings: "tidb: Dead; tidb: Duplicate",
+			findings: "tidb: Dead, safe in azure; tidb: Duplicate, safe in azure",
 		},
 	} {
 		bubble(t, name, test.run)
