@@ -22,9 +22,10 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// TestCleanup deletes the findings of audits while a few names and IP addresses pass between three clusters and
-// another vendor. Findings are applied late, with faults and interruptions. Every host name that reached a cluster
-// before a cleanup must still reach it, and the final cleanups must leave nothing that is certainly unused.
+// TestCleanup deletes the findings of audits while a few names and IP addresses pass between three clusters,
+// another vendor and up to three overlapping networks. Findings are applied late, with faults and interruptions.
+// Every host name that reached a cluster from a network before a cleanup must still reach it, and the final
+// cleanups must leave nothing that is certainly unused. HostNamesUnused must then delete all other leftovers.
 func TestCleanup(t *testing.T) {
 	testsize.SkipIfShort(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -43,6 +44,7 @@ func TestCleanup(t *testing.T) {
 					c.clean(c.audit(c.clusters), time.Hour)
 				}
 				c.wantNothingLeft()
+				c.finish()
 				deleted, revived = deleted+c.deleted, revived+c.revived
 			})
 		})
@@ -59,6 +61,7 @@ type cleaning struct {
 	t                *testing.T
 	random           *rand.Rand
 	clusters         []string
+	subnets          []privatelink.SubnetID // all with the same range
 	vendor           privatelink.PrivateLinkServiceID
 	deleted, revived int
 }
@@ -74,6 +77,11 @@ func newCleaning(t *testing.T, seed uint64) *cleaning {
 	}}))
 	sim := c.Simulator
 	c.clusters = []string{c.Spec.NodeGroup.Cluster, sim.AddCluster(simulator.Cluster{}).ClusterID, sim.AddCluster(simulator.Cluster{ProjectID: sim.AddProject("other")}).ClusterID}
+	c.subnets = []privatelink.SubnetID{c.Spec.SubnetID}
+	for i := range seed % 3 {
+		network := simulator.VirtualNetwork{Name: fmt.Sprint("overlapping", i)}
+		c.subnets = append(c.subnets, must(privatelink.ParseSubnetID(sim.AddVirtualNetwork(network))))
+	}
 	c.vendor = fixture.AddVendorService(t, sim)
 	return c
 }
@@ -84,7 +92,7 @@ func (c *cleaning) change(n int) {
 	for range n {
 		id, cluster := c.Spec.EndpointID, pick(c.random, c.clusters...)
 		id.Name = fmt.Sprint("pe", c.random.IntN(6))
-		p := privatelink.PrivateEndpointParameters{Location: "eastus2", SubnetID: c.Spec.SubnetID, PrivateIPAddress: fmt.Sprint("10.0.0.", 10+c.random.IntN(3))}
+		p := privatelink.PrivateEndpointParameters{Location: "eastus2", SubnetID: pick(c.random, c.subnets...), PrivateIPAddress: fmt.Sprint("10.0.0.", 10+c.random.IntN(3))}
 		add := func(state simulator.EndpointState) {
 			_, _ = sim.AddEndpoint(simulator.Endpoint{Name: id.Name, SubnetID: p.SubnetID.String(), ClusterID: cluster, PrivateIPAddress: p.PrivateIPAddress, State: state})
 		}
@@ -155,25 +163,21 @@ func (c *cleaning) disrupt() time.Duration {
 // clean deletes findings with a new client, and checks what must survive.
 func (c *cleaning) clean(findings []endpoint.Finding, timeout time.Duration) {
 	before := c.Simulator.Snapshot()
-	working := slices.DeleteFunc(before.Connections, func(r simulator.ConnectionSnapshot) bool { return !c.dials(r.Host) })
+	working := c.workingRoutes()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	for r := range must(c.NewClient()).DeleteFindings(ctx, findings, nil) {
 		if r.Deleted != (endpoint.Deleted{}) {
 			c.deleted++
 		}
-		if slices.ContainsFunc(working, func(w simulator.ConnectionSnapshot) bool { return w.ID == r.Finding.Connection.ID }) {
+		if slices.ContainsFunc(working, func(w route) bool { return w.ID == r.Finding.Connection.ID }) {
 			c.revived++
 		}
 	}
 	c.Simulator.ClearFaults()
 	time.Sleep(10 * time.Minute)
 
-	for _, r := range working {
-		if !c.dials(r.Host) {
-			c.t.Errorf("the host name of %s at %s no longer reaches a cluster", r.EndpointID, r.PrivateIPAddress)
-		}
-	}
+	c.wantWorking(working)
 	after := c.Simulator.Snapshot().PrivateEndpoints
 	for _, e := range before.PrivateEndpoints {
 		protected := c.ofVendor(e) || e.ConnectionStatus == "Pending"
@@ -187,23 +191,80 @@ func (c *cleaning) ofVendor(e simulator.PrivateEndpointSnapshot) bool {
 	return strings.EqualFold(e.Target, c.vendor.String())
 }
 
-func (c *cleaning) dials(host string) bool {
-	if host == "" {
+// route is a registration's host name, used from a subnet.
+type route struct {
+	simulator.ConnectionSnapshot
+	from string
+}
+
+func (c *cleaning) workingRoutes() (working []route) {
+	for _, registration := range c.Simulator.Snapshot().Connections {
+		for _, subnet := range c.subnets {
+			if r := (route{registration, subnet.String()}); c.dials(r) {
+				working = append(working, r)
+			}
+		}
+	}
+	return working
+}
+
+func (c *cleaning) wantWorking(routes []route) {
+	for _, r := range routes {
+		if !c.dials(r) {
+			c.t.Errorf("the host name of %s at %s no longer reaches a cluster from %s", r.EndpointID, r.PrivateIPAddress, r.from)
+		}
+	}
+}
+
+// finish states that the host names of all findings are unused. No registration without a private endpoint may
+// remain, and each working endpoint must keep its own host name.
+func (c *cleaning) finish() {
+	before := c.Simulator.Snapshot()
+	own := slices.DeleteFunc(c.workingRoutes(), func(r route) bool {
+		return !slices.ContainsFunc(before.PrivateEndpoints, func(e simulator.PrivateEndpointSnapshot) bool { return c.serves(e, r) })
+	})
+	for r := range c.Client.DeleteFindings(context.Background(), c.audit(c.clusters), &endpoint.DeleteFindingsOptions{HostNamesUnused: true}) {
+		fixture.Check(c.t, r.Err)
+	}
+	c.wantWorking(own)
+	for _, f := range c.audit(c.clusters) {
+		if f.Kind == endpoint.FindingKindNoPrivateEndpoint || f.HostNameUse != "" {
+			c.t.Errorf("%s remains as %s: %s; %s", f.EndpointID, f.Kind, f.Found, f.Remedy)
+		}
+	}
+}
+
+// serves reports whether a route is that of a private endpoint's own registration and subnet.
+func (c *cleaning) serves(e simulator.PrivateEndpointSnapshot, r route) bool {
+	if e.ID != r.EndpointID || e.SubnetID != r.from || e.PrivateIPAddress != r.PrivateIPAddress {
+		return false
+	}
+	service := must(c.Client.Service(context.Background(), endpoint.NodeGroupID{Cluster: r.ClusterID}, nil)).Snapshot().ResourceID
+	return strings.EqualFold(e.Target, service) || strings.EqualFold(e.Target, fmt.Sprint(c.targetOf(service, true)))
+}
+
+func (c *cleaning) dials(r route) bool {
+	if r.Host == "" {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	conn, err := c.Simulator.Network(c.Spec.SubnetID.String()).DialContext(ctx, "tcp", net.JoinHostPort(host, "4000"))
+	conn, err := c.Simulator.Network(r.from).DialContext(ctx, "tcp", net.JoinHostPort(r.Host, "4000"))
 	return err == nil && conn.Close() == nil
 }
 
-// wantNothingLeft reports the registrations without a private endpoint whose address no endpoint of a cluster has.
+// wantNothingLeft reports dead private endpoints, and the registrations without a private endpoint whose address
+// no endpoint of a cluster has.
 func (c *cleaning) wantNothingLeft() {
 	now := c.Simulator.Snapshot()
 	exists, inUse := map[string]bool{}, map[string]bool{}
 	for _, e := range now.PrivateEndpoints {
 		if c.ofVendor(e) {
 			continue
+		}
+		dead := e.ConnectionStatus == "Disconnected" || e.ConnectionStatus == "Rejected"
+		if byID := strings.HasPrefix(e.Target, "/"); dead && byID { // an alias may be another vendor's
+			c.t.Errorf("the %s private endpoint %s remains", e.ConnectionStatus, e.ID)
 		}
 		exists[e.ID] = true
 		inUse[e.PrivateIPAddress] = inUse[e.PrivateIPAddress] || e.ConnectionStatus == "Approved" || e.ConnectionStatus == "Pending"

@@ -72,10 +72,17 @@ func TestFailFast(t *testing.T) {
 	t.Logf("%d of %d random scenarios with FailFast failed", failed, *count)
 }
 
+// withoutOverlap returns the script of a seed with distinct ranges, on which the cases below depend.
+func withoutOverlap(seed uint64) script {
+	s := draw(seed)
+	s.Overlap = false
+	return s
+}
+
 // A fleet requires the recorded network interface only after a read has missed the endpoint.
 func TestFleetOwnsARecreatedEndpointUntilAReadMissesIt(t *testing.T) {
 	for _, seed := range []uint64{22, 286} {
-		for class, f := range judge(t, draw(seed)) {
+		for class, f := range judge(t, withoutOverlap(seed)) {
 			t.Errorf("seed %d: %s in round %d: %s", seed, class, f.round, f.detail)
 		}
 	}
@@ -84,7 +91,7 @@ func TestFleetOwnsARecreatedEndpointUntilAReadMissesIt(t *testing.T) {
 // A claim to a failed creation expires while a neighbor's endpoint keeps its registration from being
 // cleaned up. The fleet must not alternate between the cleanup and the new spec.
 func TestExpiredClaimEnds(t *testing.T) {
-	if f, failed := judge(t, draw(5520))["progress: no end"]; failed {
+	if f, failed := judge(t, withoutOverlap(5520))["progress: no end"]; failed {
 		t.Errorf("round %d does not end: %s", f.round, f.detail)
 	}
 }
@@ -92,7 +99,7 @@ func TestExpiredClaimEnds(t *testing.T) {
 // The rate limit interrupts a removal whose cluster was not found. A reloaded fleet must not continue with
 // the service that it read before the cluster was deleted.
 func TestReloadedRemovalKeepsItsMissingService(t *testing.T) {
-	for class, f := range judge(t, draw(6010)) {
+	for class, f := range judge(t, withoutOverlap(6010)) {
 		t.Errorf("%s in round %d: %s", class, f.round, f.detail)
 	}
 }

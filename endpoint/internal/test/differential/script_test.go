@@ -16,6 +16,7 @@ type script struct {
 	Concurrency int
 	Reserve     int
 	MaxDuration time.Duration
+	Overlap     bool // both virtual networks have the same range
 	Rounds      []round
 }
 
@@ -60,6 +61,7 @@ func draw(seed uint64) script {
 		Concurrency: pick(r, 0, 1, 2),
 		MaxDuration: pick(r, 0, 30*time.Second),
 	}
+	s.Overlap = seed%3 != 0
 	if chance(12) {
 		s.Lag = pick(r, 5*time.Second, 110*time.Second, 110*time.Second) // less than ConfirmAfter
 	}
@@ -126,6 +128,14 @@ func draw(seed uint64) script {
 	return s
 }
 
+// rangeOf returns the second byte of a subnet's IP addresses.
+func (s script) rangeOf(subnet int) int {
+	if s.Overlap {
+		return 0
+	}
+	return subnet
+}
+
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
 func (r round) has(kinds ...string) bool {
@@ -148,6 +158,7 @@ func shrink(s script, fails func(script) bool) script {
 		}
 		try(func(c *script) { c.Crowd = 0 })
 		try(func(c *script) { c.Lag = 0 })
+		try(func(c *script) { c.Overlap = false })
 		try(func(c *script) { c.Latency = 0 })
 		try(func(c *script) { c.Reserve = 0 })
 		try(func(c *script) { c.Concurrency, c.MaxDuration = 0, 0 })
@@ -164,7 +175,7 @@ func shrink(s script, fails func(script) bool) script {
 
 func (s script) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "latency=%v lag=%v crowd=%d concurrency=%d reserve=%d max=%v", s.Latency, s.Lag, s.Crowd, s.Concurrency, s.Reserve, s.MaxDuration)
+	fmt.Fprintf(&b, "latency=%v lag=%v crowd=%d concurrency=%d reserve=%d max=%v overlap=%v", s.Latency, s.Lag, s.Crowd, s.Concurrency, s.Reserve, s.MaxDuration, s.Overlap)
 	for _, r := range s.Rounds {
 		b.WriteString(" |")
 		for _, e := range r.Events {

@@ -70,7 +70,7 @@ func newTestbed(s script, driver string) *testbed {
 			}
 		}
 	}
-	second := sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.1.0.0/16"})
+	second := sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "second", AddressPrefix: fmt.Sprintf("10.%d.0.0/16", s.rangeOf(1))})
 	w.subnets = []privatelink.SubnetID{w.Spec.SubnetID, must(privatelink.ParseSubnetID(second))}
 	w.owner, w.reader = sim.AddAPIKey(simulator.RoleOrganizationOwner), sim.AddAPIKey(simulator.RoleOrganizationMember)
 	for name := range 2 + s.Crowd {
@@ -222,12 +222,12 @@ func (w *testbed) interfere(e event) {
 	// The address is the old one or one that nobody has had, so that it does not depend on the driver.
 	p := privatelink.PrivateEndpointParameters{
 		Location: "eastus2", SubnetID: w.subnets[e.Want.Subnet], Service: must(privatelink.ParsePrivateLinkServiceID(to.service)),
-		PrivateIPAddress: fmt.Sprintf("10.%d.%d.%d", e.Want.Subnet, 100+w.at, 10+4*e.Name+e.N), Tags: map[string]string{"creator": "others"},
+		PrivateIPAddress: fmt.Sprintf("10.%d.%d.%d", w.rangeOf(e.Want.Subnet), 100+w.at, 10+4*e.Name+e.N), Tags: map[string]string{"creator": "others"},
 	}
 	if e.N == 1 {
 		p.Service = must(privatelink.ParseAlias(to.alias))
 	}
-	if e.N == 2 && now.exists() && now.subnet == e.Want.Subnet {
+	if e.N == 2 && now.exists() && w.rangeOf(now.subnet) == w.rangeOf(e.Want.Subnet) {
 		p.PrivateIPAddress = now.PrivateIPAddress
 	}
 	if _, err := w.Azure.BeginCreatePrivateEndpoint(ctx, id, p, nil); err != nil {
