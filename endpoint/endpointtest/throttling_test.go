@@ -136,7 +136,11 @@ func TestCallsFailAtOnceIfTheyCannotWait(t *testing.T) {
 			if !errors.Is(err, endpoint.ErrRateLimited) || !strings.Contains(err.Error(), "try again in "+pause.String()) {
 				t.Errorf("got %v, want ErrRateLimited with the pause of %v", err, pause)
 			}
-			if waited != 0 || limit.requests != at {
+			last := at
+			if strings.Contains(t.Name(), "/Client.Connect//") && at > 1 {
+				last = max(at, 4) // the second and third requests are optional reads, which do not end the call
+			}
+			if waited != 0 || limit.requests != last {
 				t.Errorf("the call continued for %v and sent %d more requests", waited, limit.requests-at)
 			}
 		}

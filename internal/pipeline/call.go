@@ -44,7 +44,8 @@ type Call struct {
 	// Simulated is set if the simulator has responded.
 	Simulated *atomic.Bool
 
-	history history
+	optional bool // see [Optional]
+	history  history
 }
 
 // history is what has happened to the requests of a call. The zero value stores nothing.
@@ -72,6 +73,7 @@ func With(ctx context.Context, part Call) context.Context {
 	}
 	c.YieldPauses = c.YieldPauses || part.YieldPauses && !c.Once
 	c.Once = c.Once || part.Once
+	c.optional = c.optional || part.optional
 	c.SendBy = cmp.Or(part.SendBy, c.SendBy)
 	c.WillChange = c.WillChange || part.WillChange
 	c.WantsObject = c.WantsObject || part.WantsObject

@@ -52,6 +52,9 @@ func (g *GatePolicy) Do(req *policy.Request) (*http.Response, error) {
 		return resp, err
 	}
 	tally.throttled = subscription
+	if call.optional && g.Throttle.checkPause(ctx, resp) != nil {
+		return resp, nil
+	}
 	pause := newActivePause(resp)
 	if call.YieldPauses && g.Throttle.checkPause(ctx, resp) == nil {
 		// A run continues after the longest wait, even if Azure has asked for more.

@@ -70,7 +70,10 @@ func (v *verification) incomplete() bool {
 
 // outage reports whether a request has failed with a transient error.
 func (v *verification) outage() bool {
-	err := errors.Join(v.serviceErr, v.azureErr, v.connectionsErr, v.hereErr, v.clusterErr)
+	err := errors.Join(v.serviceErr, v.azureErr, v.hereErr, v.clusterErr)
+	if !v.verdict.Targets { // otherwise the list of the project cannot change the result
+		err = errors.Join(err, v.connectionsErr)
+	}
 	if !remote.EndpointRejected(v.validateErr) { // a rejection is a result, even with the status 500
 		err = errors.Join(err, v.validateErr)
 	}

@@ -190,7 +190,7 @@ func TestVerifyWithoutOneCloud(t *testing.T) {
 		"service": {"privateLinkService", 500, map[endpoint.CheckName]endpoint.Outcome{endpoint.CheckNameTarget: skipped, endpoint.CheckNameRegion: skipped,
 			endpoint.CheckNameConnection: skipped, endpoint.CheckNameService: failed}},
 		"other clusters, not allowed": {"/clusters/-/", 403, map[endpoint.CheckName]endpoint.Outcome{endpoint.CheckNameElsewhere: skipped}},
-		"other clusters":              {"/clusters/-/", 500, map[endpoint.CheckName]endpoint.Outcome{endpoint.CheckNameElsewhere: failed}},
+		"other clusters":              {"/clusters/-/", 500, map[endpoint.CheckName]endpoint.Outcome{endpoint.CheckNameElsewhere: skipped}},
 		"validation":                  {"validateOnly", 403, map[endpoint.CheckName]endpoint.Outcome{endpoint.CheckNameTiDBCloud: failed}},
 	} {
 		t.Run(name, func(t *testing.T) {

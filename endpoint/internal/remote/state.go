@@ -44,7 +44,8 @@ func (e *Endpoint) refreshClusterIfReady(ctx context.Context) error {
 	if !model.Judge(model.Spec{}, e.Service.Snapshot(), e.Snapshot(), model.Pairing{}).Ready {
 		return nil
 	}
-	return errs.Wrap("read endpoint", e.ID.String(), e.Service.RefreshCluster(ctx))
+	err := readClusterOptionally(ctx, func(ctx context.Context) error { return e.Service.refreshClusterFor(ctx, e.ID) })
+	return errs.Wrap("read endpoint", e.ID.String(), err)
 }
 
 // ExplainRejection returns the error for a registration that has failed with err. TiDB Cloud has no separate

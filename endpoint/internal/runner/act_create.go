@@ -58,8 +58,9 @@ func (r *Run) beginCreate(ctx context.Context) error {
 		r.state.AllowRetry(model.ActionCreateEndpoint) // the endpoint to repair is gone
 		return r.refreshAzure(ctx)
 	case err != nil:
-		return r.createRefused(ctx, err)
+		return r.createRefusedUnseen(ctx, err)
 	}
+	r.subnet = unseenSubnet{}
 	r.operation = &operation{poller.Poll, poller.Done, func(ctx context.Context) error {
 		azure, err := poller.Result(ctx)
 		switch {
@@ -99,7 +100,8 @@ func interfaceIn(response *http.Response) string {
 // sendCreate sends a creation or a repair once. A retry without a read would remove what
 // others have added to the endpoint since, so the run reads before it retries.
 func (r *Run) sendCreate(ctx context.Context, now model.EndpointSnapshot, parameters privatelink.PrivateEndpointParameters) (*runtime.Poller[privatelink.PrivateEndpoint], error) {
-	ctx = promptly(ctx)
+	ctx, cancel := r.subnet.limitDecision(promptly(ctx))
+	defer cancel()
 	if now.ProvisioningState == "" {
 		parameters.Tags = r.tagsForNew()
 		return r.client.azure.BeginCreatePrivateEndpoint(ctx, now.ID, parameters, nil)

@@ -9,32 +9,32 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // needsAuthorization reports whether the next change in Azure would leave half of a connection if the
 // API key could not make the change in TiDB Cloud that follows it.
 func (r *Run) needsAuthorization() bool {
-	if !r.state.Started || r.state.ServiceGone || r.state.Action != model.ActionDeleteEndpoint && r.state.Action != model.ActionCreateEndpoint {
+	changesAzure := r.state.Action == model.ActionDeleteEndpoint || r.state.Action == model.ActionCreateEndpoint
+	if !r.state.Started || r.state.ServiceGone || !changesAzure {
 		return false
 	}
 	e := r.endpoint.Snapshot()
-	unlisted := r.goal.Removes() && e.ProvisioningState != "" && !r.state.Begun.Unregister && !r.state.ReadOnly // a stale list may omit its registration
+	removes := r.goal.Removes() && e.ProvisioningState != ""
+	unlisted := removes && !r.state.Begun.Unregister && !r.state.ReadOnly // a stale list may omit its registration
 	return r.state.RoleUnchecked || unlisted || !e.Connection.Status.Acceptable()
 }
 
 // authorize returns an error unless TiDB Cloud confirms that the API key may change registrations. A
 // key that may register an endpoint may also delete the registration (assumed), and TiDB Cloud can
-// validate the former without doing it. A creation can be undone, so only a refusal of the key itself stops it.
+// validate the former without doing it.
 func (r *Run) authorize(ctx context.Context) error {
-	e := r.endpoint.Snapshot()
-	refusal, err := r.validate(ctx, cmp.Or(e.PrivateIPAddress, e.Connection.PrivateIPAddress, r.spec.PrivateIPAddress, anyAddress(nil)))
 	if r.state.Action == model.ActionCreateEndpoint {
-		if err = cmp.Or(refusal, err); refusesKey(err) {
-			return err
-		}
-		return nil
+		return r.authorizeCreation(ctx)
 	}
+	e := r.endpoint.Snapshot()
+	refusal, err := r.validate(ctx, r.addressToValidate())
 	if r.state.ReadOnly = errors.Is(refusal, failure.ErrPermission) && r.goal.Removes() && e.Connection.Status.Acceptable(); r.state.ReadOnly {
 		return nil
 	}
@@ -49,6 +49,25 @@ func (r *Run) authorize(ctx context.Context) error {
 		return errs.Wrap(errs.OpDisconnect, e.ID.String(), err)
 	}
 	return err
+}
+
+// authorizeCreation is authorize for a creation. That can be undone, so only a refusal of the key itself stops it.
+func (r *Run) authorizeCreation(ctx context.Context) error {
+	optional := r.checksOptional()
+	ctx, cancel := checkContext(ctx, optional)
+	defer cancel()
+	refusal, err := r.validate(ctx, r.addressToValidate())
+	err = cmp.Or(refusal, err)
+	skipped := optional && pipeline.OutOfTime(err)
+	if refusesKey(err) && !skipped {
+		return err
+	}
+	return nil
+}
+
+func (r *Run) addressToValidate() string {
+	e := r.endpoint.Snapshot()
+	return cmp.Or(e.PrivateIPAddress, e.Connection.PrivateIPAddress, r.spec.PrivateIPAddress, anyAddress(nil))
 }
 
 // adviseManualDeletion adds a remedy that needs no role check. No source shows how TiDB Cloud validates a
@@ -88,7 +107,8 @@ func (r *Run) validate(ctx context.Context, address string) (refusal, err error)
 				return result{}, err
 			}
 		}
-		rejected := errs.Rejected(err) && !errors.Is(err, failure.ErrTemporary) && !errors.Is(err, failure.ErrAuthentication) && !errs.NotShown(err)
+		inconclusive := errors.Is(err, failure.ErrTemporary) || errors.Is(err, failure.ErrAuthentication) || errs.NotShown(err)
+		rejected := errs.Rejected(err) && !inconclusive
 		switch {
 		case rejected, errors.Is(err, failure.ErrValidationResult):
 			return result{refusal: err}, nil

@@ -25,22 +25,37 @@ func (r *Run) finish(ctx context.Context) error {
 	} else if err := r.choose(); err != nil {
 		return err
 	}
+	return r.proceed(ctx)
+}
+
+// proceed is finish for a run that has chosen its next action.
+func (r *Run) proceed(ctx context.Context) error {
 	for r.state.Action != model.ActionNone {
-		var err error
-		if r.state.ReadFailed() || r.state.Action == model.ActionConfirm || r.state.Action == r.state.Awaited {
-			err = pipeline.Sleep(ctx, r.pause)
-		}
-		if err == nil {
-			err = r.Step(ctx)
-		}
-		switch {
-		case err != nil && ctx.Err() != nil && !r.state.Action.Changes():
-			return r.Interrupted(ctx, r.WithLeftovers(r.InterruptionError(r.state.Action, ctx.Err())))
-		case err != nil:
-			return r.Interrupted(ctx, r.WithLeftovers(errs.AsError(r.state.Action.String(), r.Resource(), err)))
+		if err := r.advance(ctx); err != nil {
+			return r.explain(ctx, err)
 		}
 	}
 	return nil
+}
+
+// advance takes the next step after its pause.
+func (r *Run) advance(ctx context.Context) error {
+	if r.state.ReadFailed() || r.state.Action == model.ActionConfirm || r.state.Action == r.state.Awaited {
+		if err := pipeline.Sleep(ctx, r.pause); err != nil {
+			return err
+		}
+	}
+	return r.Step(ctx)
+}
+
+// explain returns the error of a blocking call whose last step has failed with err.
+func (r *Run) explain(ctx context.Context, err error) error {
+	if ctx.Err() != nil && !r.state.Action.Changes() {
+		err = r.InterruptionError(r.state.Action, ctx.Err())
+	} else {
+		err = errs.AsError(r.state.Action.String(), r.Resource(), err)
+	}
+	return r.Interrupted(ctx, r.WithLeftovers(err))
 }
 
 // Step reads or makes one change, and decides what comes next.

@@ -177,3 +177,17 @@ func TestEarlyActiveDoesNotShortenTheWaitForApproval(t *testing.T) {
 		})
 	}
 }
+
+func TestVerifyDoesNotCondemnAnEndpointThatAwaitsApproval(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{Durations: simulator.Durations{Approval: 4 * time.Minute}, Transport: activeAtOnce})
+		ep := w.Create(t)
+		fixture.Check(t, ep.Accept(t.Context(), nil))
+		report, err := ep.Verify(t.Context(), nil)
+		fixture.Check(t, err)
+		if err := report.Err(); !errors.Is(err, endpoint.CodeNotReady) || !errors.Is(err, endpoint.ErrTemporary) {
+			t.Errorf("got %v, want a temporary NotReady", err)
+		}
+	})
+}

@@ -1,0 +1,103 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// TiDB Cloud allows 100 requests per minute (documented). These values leave about 90 of them for the
+// endpoints of a monitor.
+const (
+	sharingPeriod = 30 * time.Second // the longest time for which a read is shared
+	unsharedReads = 5                // the number of refreshes in each period that read the cluster themselves
+)
+
+// clusterReads shares reads of clusters within a burst of refreshes. An endpoint that is refreshed a second
+// time always causes a new read, because its caller may have changed the cluster in between.
+type clusterReads struct {
+	count atomic.Int64 // numbers all reads of clusters in the order in which they begin
+
+	mu        sync.Mutex
+	began     time.Time // of the current period
+	refreshes int       // in the current period
+	bursts    map[string]*burst
+}
+
+// burst is a series of refreshes of different endpoints of one cluster.
+type burst struct {
+	endpoints map[string]bool // by ID in lower case
+	latest    *clusterRead
+}
+
+type clusterRead struct {
+	number  int64
+	done    chan struct{} // closed when the other fields are set
+	cluster tidbcloud.Cluster
+	err     error
+}
+
+// join returns the read for one refresh of an endpoint. If it is new, the caller must complete it.
+func (r *clusterReads) join(cluster string, id privatelink.PrivateEndpointID, period time.Duration) (_ *clusterRead, isNew bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.began) >= period {
+		r.began, r.refreshes, r.bursts = time.Now(), 0, map[string]*burst{}
+	}
+	r.refreshes++
+	key, b := strings.ToLower(id.String()), r.bursts[cluster]
+	if b == nil || b.endpoints[key] {
+		b = &burst{endpoints: map[string]bool{}}
+		r.bursts[cluster] = b
+	}
+	b.endpoints[key] = true
+	if isNew = b.latest == nil || r.refreshes <= unsharedReads; isNew {
+		b.latest = &clusterRead{number: r.count.Add(1), done: make(chan struct{}), err: failure.ErrNotShown} // unless it is completed
+	}
+	return b.latest, isNew
+}
+
+// refreshClusterFor reads the state of the cluster for one of its endpoints, or uses a shared read.
+func (s *Service) refreshClusterFor(ctx context.Context, id privatelink.PrivateEndpointID) error {
+	read, isNew := s.Client.clusters.join(s.Group.Cluster, id, s.Client.Real(sharingPeriod))
+	if isNew {
+		func() {
+			defer close(read.done)
+			read.cluster, read.err = s.Client.TiDB.GetCluster(ctx, s.Group.Cluster, nil)
+		}()
+	} else {
+		select {
+		case <-read.done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	current := isNew || read.number > s.clusterRead // a shared read can be older than the snapshot
+	if read.err == nil && current {
+		s.setCluster(read.cluster, read.number)
+	}
+	return read.err
+}
+
+// readClusterOptionally calls read as a [pipeline.Optional] read. Unless ctx has ended, it returns only an error
+// that proves a problem. After any other error, the cluster keeps its last known state.
+func readClusterOptionally(ctx context.Context, read func(context.Context) error) error {
+	optional, cancel := pipeline.Optional(ctx)
+	defer cancel()
+	err := read(optional)
+	denied := errors.Is(err, failure.ErrPermission) || errors.Is(err, failure.ErrAuthentication)
+	if denied || errors.Is(err, failure.ErrNotFound) || ctx.Err() != nil {
+		return err
+	}
+	return nil
+}
