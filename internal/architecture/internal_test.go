@@ -25,9 +25,6 @@ func TestChangesGoThroughEndpoint(t *testing.T) {
 		}
 	}
 	for _, path := range within(dependsOn(t, "cmd/tidbprivatelink"), []string{module + "internal"}) {
-		if path == module+"internal/manage/registration" {
-			continue // accepts and rejects without Azure
-		}
 		fset, files := parse(t, strings.TrimPrefix(path, module))
 		for _, file := range files {
 			for node := range ast.Preorder(file) {

@@ -51,7 +51,7 @@ func TestExitCodes(t *testing.T) {
 		{"service", exit.Usage, base.EnvPublicKey},
 		{"service --simulator --cluster no/slashes", exit.Usage, "Error: "},
 		{"inspect connected --simulator --since yesterday", exit.Usage, "2026-01-02T15:04:05Z"},
-		{"connection-string forgotten --simulator", exit.Failed, "tidbprivatelink connect"},
+		{"connection-string forgotten --simulator", exit.Failed, "tidbprivatelink accept"},
 		{"disconnect never-was --simulator --yes", exit.Done, ""},
 		{"status --simulator --wait", exit.Usage, "ENDPOINT"},
 		{"disconnect connected --simulator", exit.Usage, "--yes"},
@@ -63,7 +63,7 @@ func TestExitCodes(t *testing.T) {
 		{"audit --simulator", exit.Pending, ""},
 		{"plan connected --simulator", exit.Done, ""},
 		{"connect orders --simulator --timeout 2m", exit.TimedOut, "--simulator=FILE"},
-		{"status forgotten --simulator --wait", exit.Failed, "tidbprivatelink connect"},
+		{"status forgotten --simulator --wait", exit.Failed, "tidbprivatelink accept"},
 	} {
 		t.Run(test.line, func(t *testing.T) {
 			r := invoke(t, nil, "", filledIn(test.line, "MISSING", missing)...)

@@ -28,9 +28,10 @@ func TestCommandsFollowTheServer(t *testing.T) {
 		{"disconnect ID --yes", "", "PRIVATELINKSIM_", exit.Done, 2 * time.Minute},
 		{"disconnect ID --yes --timeout 1500ms", "", "", exit.TimedOut, 1500 * time.Millisecond},
 		{"connect ID --subnet SUBNET", "Failed", "", exit.Failed, 2 * time.Second},
-		{"reject ID --yes", "Discovered", "", exit.Done, 3300 * time.Millisecond},
-		{"reject ID --yes --no-azure", "Discovered", "AZURE_ ARM_", exit.Done, 3300 * time.Millisecond},
-		{"accept ID --no-azure --ip 10.0.0.4", "Discovered", "AZURE_ ARM_", exit.Done, 5300 * time.Millisecond},
+		{"reject ID --yes", "Discovered", "", exit.Done, 3 * time.Second},
+		{"reject ID --yes --no-azure", "Discovered", "AZURE_ ARM_", exit.Done, 3 * time.Second},
+		{"accept ID --no-azure --ip 10.0.0.4", "Discovered", "AZURE_ ARM_", exit.Done, 5 * time.Second},
+		{"disconnect ID --yes --no-azure", "Active", "AZURE_ ARM_", exit.Done, time.Second},
 	} {
 		t.Run(test.line+" "+test.unset, func(t *testing.T) {
 			t.Parallel()

@@ -39,6 +39,8 @@ func TestNoAzureUsesOnlyTheAPIKey(t *testing.T) {
 			{"accept orders --ip 10.0.0.4 --dry-run", exit.Pending},
 			{"accept orders --ip 10.0.0.4", exit.Done},
 			{"status orders --wait", exit.Done},
+			{"connection-string orders", exit.Done},
+			{"disconnect orders --dry-run", exit.Pending},
 			{"reject billing --dry-run", exit.Pending},
 			{"reject billing --yes", exit.Done},
 			{"reject billing --yes", exit.Done},
@@ -47,12 +49,13 @@ func TestNoAzureUsesOnlyTheAPIKey(t *testing.T) {
 				t.Errorf("%s: got %+v, want exit code %d and a note about Azure", test.line, r, test.code)
 			}
 		}
-		for _, command := range []string{"status", "verify", "accept", "reject"} {
+		for _, command := range []string{"status", "verify", "accept", "reject", "connection-string", "disconnect"} {
 			r := s.command(step{words: []string{"__complete", command, "--no-azure", ""}, progress: true})
 			if want := "orders\tUnknown\n:4\n"; r.out != want {
 				t.Errorf("completion of %s: got %q, want %q", command, r.out, want)
 			}
 		}
+		s.play("> must disconnect orders --yes --no-azure\n")
 	})
 }
 

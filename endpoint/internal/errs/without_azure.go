@@ -29,7 +29,7 @@ func AddressRequired(op, resource string) error {
 }
 
 // RegisteredAddress returns the error for an endpoint that was accepted with another IP address than the specified one.
-func RegisteredAddress(op, resource, specified, registered string) error {
+func RegisteredAddress(op, resource, specified, registered string) *failure.Error {
 	return failure.Advise(&failure.Error{
 		Op: op, Origin: failure.OriginTiDBCloud, Resource: resource, Err: failure.CodeMismatch,
 		Found: "the specified IP address is " + specified + ", but TiDB Cloud has registered " + registered,

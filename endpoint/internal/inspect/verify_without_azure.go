@@ -29,7 +29,8 @@ func (v *verification) checkAddressWithoutAzure() Check {
 		return failedBy(name, err)
 	}
 	if v.address != "" && v.here.AcceptedAtOther(v.address) {
-		return failedBy(name, errs.RegisteredAddress(errs.OpCheck, v.resourceID, v.address, v.here.PrivateIPAddress))
+		other := errs.RegisteredAddress(errs.OpCheck, v.resourceID, v.address, v.here.PrivateIPAddress)
+		return failed(name, other.Code(), other.Found, other.Advice)
 	}
 	return skipped(name, v.unread())
 }
@@ -42,5 +43,6 @@ func (v *verification) askOwner(check Check) Check {
 		return check
 	}
 	return failed(check.Name, check.Code, check.Found,
-		"ask the endpoint's owner to check the resource ID, and that the private endpoint connects to this cluster's endpoint service")
+		"ask the endpoint's owner to check the resource ID, and that the private endpoint connects to this cluster's endpoint service. "+
+			"If the private endpoint is still being created, try again later. If it was rejected, its owner must re-create it")
 }

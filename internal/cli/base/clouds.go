@@ -146,16 +146,26 @@ func (a *App) connectTo(p parts) (*session.Session, error) {
 		a.Note("Azure is not checked (--no-azure). TiDB Cloud alone cannot show that a private endpoint exists, has the right IP address or works.")
 	}
 	a.progress, p.options = s.Progress, a.observed(p.options)
-	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: s.Progress.Watching(progress.CloudAzure, a.azureOptions(p.options))}})
-	if err != nil {
-		return nil, err
-	}
 	tidb, err := tidbcloud.NewClient(p.tidb, &tidbcloud.ClientOptions{ClientOptions: s.Progress.Watching(progress.CloudTiDB, p.options), Endpoint: p.address})
 	if err != nil {
 		return nil, err
 	}
-	s.Azure, s.TiDB = azure, tidb
 	options := &endpoint.ClientOptions{ClientOptions: p.options, Progress: s.Progress.Event, FailFast: a.failFast}
-	s.Client, err = endpoint.NewClient(azure, tidb, options)
-	return &s, err
+	if s.Client, err = a.newClient(p, tidb, options); err != nil {
+		return nil, err
+	}
+	s.Azure, s.TiDB = s.Client.Azure(), tidb
+	return &s, nil
+}
+
+// newClient returns the client for both clouds, or with --no-azure for TiDB Cloud alone.
+func (a *App) newClient(p parts, tidb *tidbcloud.Client, options *endpoint.ClientOptions) (*endpoint.Client, error) {
+	if a.NoAzure {
+		return endpoint.NewClientWithoutAzure(tidb, options)
+	}
+	azure, err := privatelink.NewClient(p.azure, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: a.progress.Watching(progress.CloudAzure, p.options)}})
+	if err != nil {
+		return nil, err
+	}
+	return endpoint.NewClient(azure, tidb, options)
 }

@@ -130,9 +130,9 @@ func (a *App) howToResume(code int) (why, remedy string) {
 func WordsOf(c *cobra.Command) problem.Words {
 	w := problem.Words{
 		endpoint.TermConnect:          problem.Program + " connect",
-		endpoint.TermDisconnect:       problem.Program + " disconnect",
 		endpoint.TermAccept:           problem.Program + " accept",
 		endpoint.TermReject:           problem.Program + " reject",
+		endpoint.TermDisconnect:       problem.Program + " disconnect",
 		endpoint.TermInspect:          problem.Program + " inspect",
 		endpoint.TermAwaitService:     problem.Program + " service --wait",
 		endpoint.TermAwaitEndpoint:    problem.Program + " status ENDPOINT --wait",
@@ -152,12 +152,7 @@ func WordsOf(c *cobra.Command) problem.Words {
 	if c.Flags().Lookup("node-group") != nil {
 		w[endpoint.TermNodeGroup] = "--cluster and --node-group"
 	}
-	if f := c.Flags().Lookup(noAzureFlag); f != nil && f.Value.String() == "false" {
-		w[problem.TermNoAzure] = "--" + noAzureFlag
-		if c.Flags().Lookup("ip") != nil {
-			w[problem.TermNoAzure] += " and --ip"
-		}
-	}
+	adaptToNoAzure(w, c)
 	for term, setting := range map[endpoint.Term]struct{ flag, key string }{
 		endpoint.TermSubnet: {"subnet", "subnet"}, endpoint.TermPrivateIPAddress: {"ip", "ip"}, endpoint.TermMaxReplacements: {"max-replacements", "maxReplacements"},
 	} {

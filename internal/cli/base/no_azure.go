@@ -2,17 +2,14 @@ package base
 
 import (
 	"errors"
-	"maps"
-	"net/http"
-	"slices"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
 const noAzureFlag = "no-azure"
@@ -22,48 +19,44 @@ func (a *App) NoAzureFlag(flags *pflag.FlagSet) {
 	flags.BoolVar(&a.NoAzure, noAzureFlag, false, "Use only the TiDB Cloud API key, without signing in to Azure or checking the private endpoint there")
 }
 
-// azurePlaceholders replace the user's Azure variables, so that [endpointenv.Load] does not search for a
-// credential or reject a setting. The resulting credential is never asked for a token.
-var azurePlaceholders = map[string]string{
-	"AZURE_TENANT_ID": "unused", "AZURE_CLIENT_ID": "unused", "AZURE_CLIENT_SECRET": "unused",
-	"AZURE_AUTHORITY_HOST": "https://unused.invalid", "AZURE_TOKEN_CREDENTIALS": "", EnvResourceManager: "",
+// adaptToNoAzure offers --no-azure if a command has that flag. If the flag is set, it leaves only the commands
+// that work without an Azure login.
+func adaptToNoAzure(w problem.Words, c *cobra.Command) {
+	const flag = "--" + noAzureFlag
+	set, err := c.Flags().GetBool(noAzureFlag)
+	switch {
+	case err != nil: // the command has no such flag
+	case set:
+		for _, term := range []endpoint.Term{endpoint.TermConnect, endpoint.TermDisconnect, endpoint.TermInspect, endpoint.TermDeleteInAzure} {
+			delete(w, term)
+		}
+		w[endpoint.TermAccept] += " " + flag + " --ip ADDRESS"
+		w[endpoint.TermReject] += " " + flag
+		w[endpoint.TermAwaitEndpoint] += " " + flag
+		w[endpoint.TermUnregister] = problem.Program + " disconnect " + flag
+	case c.Flags().Lookup("ip") != nil:
+		w[problem.TermNoAzure] = flag + " and --ip"
+	default:
+		w[problem.TermNoAzure] = flag
+	}
 }
 
 // loadConfig reads the environment variables, except those that overrides replaces.
 func (a *App) loadConfig(overrides map[string]string) (*endpointenv.Config, error) {
-	load := func(noAzure bool) (*endpointenv.Config, error) {
-		if noAzure {
-			maps.Copy(overrides, azurePlaceholders)
+	getenv := func(name string) string {
+		if value, ok := overrides[name]; ok {
+			return value
 		}
-		return endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: a.observed(azcore.ClientOptions{Transport: a.Transport}), Getenv: func(name string) string {
-			if value, ok := overrides[name]; ok {
-				return value
-			}
-			return a.Getenv(name)
-		}})
+		return a.Getenv(name)
 	}
-	config, err := load(a.NoAzure)
+	options := endpointenv.LoadOptions{ClientOptions: a.observed(azcore.ClientOptions{Transport: a.Transport}), Getenv: getenv, WithoutAzure: a.NoAzure}
+	config, err := endpointenv.Load(&options)
 	var invalid *endpoint.Error
 	if errors.As(err, &invalid) {
-		if _, other := load(true); other == nil { // only an Azure setting is invalid
+		options.WithoutAzure = true
+		if _, other := endpointenv.Load(&options); other == nil { // only an Azure setting is invalid
 			invalid.Remedy = a.words.OrWithoutAzure(invalid.Remedy)
 		}
 	}
 	return config, err
-}
-
-// azureOptions returns the options of the Azure client. With --no-azure, that client cannot send a request.
-func (a *App) azureOptions(options azcore.ClientOptions) azcore.ClientOptions {
-	if a.NoAzure {
-		options.PerCallPolicies = append(slices.Clone(options.PerCallPolicies), skipAzure{})
-	}
-	return options
-}
-
-// skipAzure is a pipeline policy that ends each request before the sign-in.
-type skipAzure struct{}
-
-// Do implements [policy.Policy].
-func (skipAzure) Do(*policy.Request) (*http.Response, error) {
-	return nil, &endpoint.Error{Op: "read Azure", Found: "--" + noAzureFlag + " is set", Err: failure.AzureSkipped}
 }

@@ -55,21 +55,13 @@ checked then, and the host name does not reach the cluster if the address is wro
 		Completions: base.EndpointNames(&o.names, &locate.Properties{}),
 		CheckArgs:   o.names.CheckExisting,
 		Run: func(ctx context.Context, s *session.Session, args []string) (*output.Document, error) {
-			if s.NoAzure {
-				return o.runWithoutAzure(ctx, a, s, args[0])
-			}
 			return o.run(ctx, a, s, args[0])
 		},
 	})
 }
 
 func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
-	found, err := selection.Existing(ctx, s, o.names, text)
-	if selection.Missing(found, err) && !o.dryRun && !s.FailFast {
-		if err = pauseForStaleReads(ctx, s, "endpoint", text); err == nil {
-			found, err = selection.Existing(ctx, s, o.names, text)
-		}
-	}
+	found, err := o.find(ctx, s, text)
 	if err != nil {
 		return nil, err
 	}
@@ -81,11 +73,14 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	if err := failedChecks(s, report); err != nil {
 		return nil, err
 	}
+	if s.NoAzure {
+		o.warnOfUnchecked(ctx, a, s, report)
+	}
 	if o.dryRun {
 		return o.plan(ctx, s, report, found.RequestMessage)
 	}
 	announce(s, report.Endpoint, found.RequestMessage)
-	if err := ep.Accept(ctx, nil); err != nil {
+	if err := ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: o.ip}); err != nil {
 		return nil, err
 	}
 	if err := ep.WaitUntilActive(ctx, nil); err != nil {
@@ -93,11 +88,45 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	}
 	service := s.ConnectedService(ctx, found.Service.NodeGroup, ep.Snapshot())
 	d := views.EndpointDocument(service, ep.Snapshot())
-	if d.Warnings = views.OutageWarning(service, ep.Snapshot()); d.Warnings == nil {
+	switch d.Warnings = views.OutageWarning(service, ep.Snapshot()); {
+	case s.NoAzure:
+		d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " + commandFor(a, "connection-string", report) + "\n"
+	case d.Warnings == nil:
 		d.Next = opening(ctx, a.Machine, ep)
 	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
 	return d, nil
+}
+
+// find selects the endpoint. It repeats a search that finds none, because a stale read can hide it. With
+// --no-azure, TiDB Cloud need not list the endpoint yet, and the verification decides whether it exists.
+func (o acceptOptions) find(ctx context.Context, s *session.Session, text string) (endpoint.Listed, error) {
+	if s.NoAzure {
+		spec, err := selection.Find(ctx, s, o.names, locate.Properties{}, text)
+		if err != nil {
+			return endpoint.Listed{}, err
+		}
+		return s.Client.Get(ctx, spec, nil)
+	}
+	found, err := selection.Existing(ctx, s, o.names, text)
+	if !selection.Missing(found, err) || o.dryRun || s.FailFast {
+		return found, err
+	}
+	if err := pauseForStaleReads(ctx, s, "endpoint", text); err != nil {
+		return found, err
+	}
+	return selection.Existing(ctx, s, o.names, text)
+}
+
+// warnOfUnchecked warns about the mistakes that only Azure could rule out.
+func (o acceptOptions) warnOfUnchecked(ctx context.Context, a *base.App, s *session.Session, report *endpoint.Report) {
+	warnOfSharedAddress(ctx, s, report, o.ip)
+	if status := report.Endpoint.Connection.Status; !status.Acceptable() {
+		s.Warn(fmt.Sprintf("the endpoint is already registered (%s), so there is nothing to accept. If its owner has re-created it in Azure, "+
+			"the registration is obsolete. To delete the registration, run: %s", status, commandFor(a, "disconnect", report)))
+		return
+	}
+	s.Warn(fmt.Sprintf("if %s is not the endpoint's IP address, the host name will resolve to another resource or to nothing, and the endpoint must be re-created", o.ip))
 }
 
 // announce shows a person which request is about to be accepted or rejected without a prompt.
@@ -125,36 +154,6 @@ func (o acceptOptions) verifyWhenProvisioned(ctx context.Context, s *session.Ses
 			return nil, fmt.Errorf("wait until Azure has provisioned %s: %w", report.ResourceID, err)
 		}
 	}
-}
-
-func (o acceptOptions) runWithoutAzure(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
-	report, err := o.verify(ctx, s, text)
-	if err != nil {
-		return nil, err
-	}
-	if err := failedChecks(s, report); err != nil {
-		return nil, err
-	}
-	warnOfSharedAddress(ctx, s, report, o.ip)
-	if status := report.Endpoint.Connection.Status; status.Acceptable() {
-		s.Warn(fmt.Sprintf("if %s is not the endpoint's IP address, the host name will resolve to another resource or to nothing, and the endpoint must be re-created", o.ip))
-	} else {
-		s.Warn(fmt.Sprintf("the endpoint is already registered (%s), so there is nothing to accept. If its owner has re-created it in Azure, "+
-			"the registration is obsolete. To delete the registration, run: %s", status, commandFor(a, "disconnect", report)))
-	}
-	if o.dryRun {
-		return o.plan(ctx, s, report, "")
-	}
-	announce(s, report.Endpoint, "")
-	e := report.Endpoint
-	if e.Connection, err = s.Registration(report.Service, e).Accept(ctx, o.ip); err != nil {
-		return nil, err
-	}
-	service := s.ConnectedService(ctx, report.Service.NodeGroup, e)
-	d := views.EndpointDocument(service, e)
-	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
-	d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " + commandFor(a, "connection-string", report) + "\n"
-	return d, nil
 }
 
 // plan returns the steps that remain for a verified endpoint.

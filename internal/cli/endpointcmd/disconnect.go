@@ -2,6 +2,7 @@ package endpointcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -54,6 +55,9 @@ endpoint only if its connection is Rejected or Disconnected.
 To protect someone else's endpoint with the same name, pass --subnet. A subnet in your profile is
 not used for this check.
 
+With --no-azure, the command deletes only the registration. This also drops the connections, but the
+private endpoint remains in Azure until its owner deletes it. You cannot pass --subnet then.
+
 The command is idempotent, so you can run it again after an interruption. It succeeds if there is
 nothing to delete, unless you pass --must-exist.
 
@@ -63,15 +67,20 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 			"# Delete an endpoint of the cluster named prod, without a prompt", `disconnect orders --cluster prod --subnet "$SUBNET_ID" --yes`,
 			"# Preview a deletion on the simulator, without an account", "disconnect forgotten --simulator --dry-run",
 			"# Delete a simulated endpoint", "disconnect forgotten --simulator --yes",
+			"# Withdraw a simulated endpoint's access with only the API key", "disconnect connected --simulator --no-azure --yes",
 		},
 		Flags: func(flags *pflag.FlagSet) {
 			base.NameFlags(&o.names, flags)
+			a.NoAzureFlag(flags)
 			base.PastedVar(flags, &o.properties.Subnet, "subnet", "Delete the endpoint only if it is in this `subnet`. Pass a resource ID, or "+base.ShortSubnetHelp)
 			flags.BoolVar(&o.dryRun, "dry-run", false, "Show what would be deleted without deleting it (exit code 3 if there is anything to delete)")
 			flags.BoolVar(&o.mustExist, "must-exist", false, "Fail with exit code 1 if there is nothing to delete, for example because the name is mistyped")
 			flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")
 		},
 		Check: func() error {
+			if a.NoAzure && o.properties.Subnet != "" {
+				return errors.New("--subnet cannot be checked with --no-azure; pass the endpoint's resource ID instead")
+			}
 			if !o.dryRun && !o.yes && !a.Interactive {
 				return fmt.Errorf("cannot prompt for confirmation: not a terminal; pass --yes to delete the endpoint, or --dry-run to preview the deletion")
 			}
@@ -86,7 +95,14 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 			if !o.dryRun {
 				ctx = pipeline.With(ctx, pipeline.Call{WillChange: true})
 			}
-			return o.run(ctx, a, s)
+			if s.NoAzure {
+				return o.unregister(ctx, a, s)
+			}
+			d, err := o.run(ctx, a, s)
+			if code := problem.Code(err); code != endpoint.CodeAuthenticationFailed && code != endpoint.CodePermissionDenied {
+				s.Words[problem.TermNoAzure] = "" // an outage or a lock is no reason to delete half of a connection
+			}
+			return d, err
 		},
 	})
 }
@@ -178,9 +194,14 @@ func (o disconnectOptions) checkExists(ctx context.Context, s *session.Session, 
 		}
 		subject = found.Spec.EndpointID.String()
 	}
+	return nothingMatches(subject, "private endpoint or registration", "status")
+}
+
+// nothingMatches returns the error of --must-exist. list is the command that lists the endpoints.
+func nothingMatches(subject, searched, list string) error {
 	return &endpoint.Error{
 		Op: "disconnect endpoint", Resource: subject, Err: endpoint.ErrNotFound,
-		Found: "no private endpoint or registration matches", Remedy: "check the name with " + problem.Program + " status, or omit --must-exist if the endpoint may already be deleted",
+		Found: "no " + searched + " matches", Remedy: "check the name with " + problem.Program + " " + list + ", or omit --must-exist if the endpoint may already be deleted",
 	}
 }
 

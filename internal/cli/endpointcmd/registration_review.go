@@ -11,6 +11,19 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 )
 
+// findRegistration calls find. With again, it repeats a search that finds no registration, because a stale read
+// can hide it.
+func findRegistration(ctx context.Context, s *session.Session, text string, again bool, find func() (endpoint.Listed, error)) (endpoint.Listed, error) {
+	found, err := find()
+	if err != nil || !again || found.Endpoint.Status() != endpoint.StatusNotRegistered {
+		return found, err
+	}
+	if err := pauseForStaleReads(ctx, s, "registration", text); err != nil {
+		return found, err
+	}
+	return find()
+}
+
 // registrationReview is what a person sees before a command deletes only a registration.
 type registrationReview struct {
 	found            endpoint.Listed

@@ -16,6 +16,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -41,10 +42,10 @@ func Reject(a *base.App) *cobra.Command {
 cancel an unfinished setup. The command changes nothing in Azure. The private endpoint remains, and
 its owner must delete it.
 
-The command fails if the endpoint is Pending or Active. To delete such an endpoint, use "disconnect".
-To rule out stale reads, the command checks the status for 2 minutes before it deletes the
-registration. It succeeds if there is nothing to delete, so you can run it again after an
-interruption.
+The command fails if the endpoint is Pending or Active. To delete such an endpoint, use "disconnect",
+which also takes --no-azure. To rule out stale reads, the command checks the status for 2 minutes
+before it deletes the registration. It succeeds if there is nothing to delete, so you can run it
+again after an interruption.
 
 You are prompted for confirmation. In scripts, pass --yes.`,
 		SuggestFor: []string{"decline", "deny", "unregister"},
@@ -76,17 +77,16 @@ You are prompted for confirmation. In scripts, pass --yes.`,
 }
 
 func (o rejectOptions) run(ctx context.Context, a *base.App, s *session.Session, text string) (*output.Document, error) {
-	found, err := o.find(ctx, s, text)
+	found, err := findRegistration(ctx, s, text, !o.dryRun, func() (endpoint.Listed, error) { return selection.FindRejection(ctx, s, o.names, text) })
 	if err != nil {
 		return nil, err
 	}
 	e := found.Endpoint.Snapshot()
-	plan, registration := endpoint.Plan{Service: found.Service, Endpoint: e}, s.Registration(found.Service, e)
-	if err := registration.CheckRejectable(e.Connection); err != nil {
-		return nil, err
-	}
 	if e.Connection.Status == endpoint.StatusNotRegistered {
-		return o.nothingToReject(plan, text)
+		return o.nothingToReject(endpoint.Plan{Service: found.Service, Endpoint: e}, text)
+	}
+	if err := checkRejectable(s, e); err != nil {
+		return nil, err
 	}
 	review := registrationReview{found: found, question: "Reject it?", effect: "To request access again after a rejection, the owner must re-create the private endpoint."}
 	if o.dryRun {
@@ -98,25 +98,38 @@ func (o rejectOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	s.Progress.FullConfirmation = true
-	deleted, err := registration.Reject(ctx, e.Connection)
-	if err != nil {
+	ctx, record := effects.NewContext(ctx)
+	if err := found.Endpoint.Reject(ctx, nil); err != nil {
 		return nil, err
 	}
-	d := rejectDocument(rejectView{e.ID.String(), deleted}, "rejected", e.ID.String())
+	d := rejectDocument(rejectView{e.ID.String(), record.Of(e.ID).MayHaveDeleted()}, "rejected", e.ID.String())
 	d.Next = "Nothing was changed in Azure. If nobody needs the private endpoint, its owner must delete it.\n"
 	return d, nil
 }
 
-// find selects the endpoint. It repeats a search that finds no registration, because a stale read can hide it.
-func (o rejectOptions) find(ctx context.Context, s *session.Session, text string) (endpoint.Listed, error) {
-	found, err := selection.FindRejection(ctx, s, o.names, text)
-	if err != nil || o.dryRun || found.Endpoint.Status() != endpoint.StatusNotRegistered {
-		return found, err
+// checkRejectable keeps a prompt or a preview from offering a rejection that [endpoint.Endpoint.Reject] would refuse.
+func checkRejectable(s *session.Session, e endpoint.EndpointSnapshot) error {
+	err := &endpoint.Error{
+		Op: "reject endpoint", Origin: endpoint.OriginTiDBCloud, Resource: e.ID.String(), Err: endpoint.CodeNotReady,
+		Found: "TiDB Cloud shows the endpoint as " + e.Connection.Status.String(), Remedy: "wait until the endpoint is Discovered or Failed, then try again",
 	}
-	if err := pauseForStaleReads(ctx, s, "registration", text); err != nil {
-		return found, err
+	switch e.Connection.Status {
+	case endpoint.StatusDeleting:
+		return nil
+	case endpoint.StatusDiscovered, endpoint.StatusFailed:
+		if e.Connection.ID != "" {
+			return nil
+		}
+		err.Found, err.Remedy = err.Found+", but without the ID that a deletion requires", "delete the registration on the Networking page of the TiDB Cloud console"
+	case endpoint.StatusPending, endpoint.StatusActive:
+		err.Err = endpoint.CodeMismatch
+		const remedy = "an accepted endpoint cannot be rejected. To drop its connections, "
+		if s.NoAzure {
+			return failure.Advise(err, remedy+"delete its registration[ with {Endpoint.Unregister}]")
+		}
+		return failure.Advise(err, remedy+"delete it from both clouds[ with {Client.Disconnect}]")
 	}
-	return selection.FindRejection(ctx, s, o.names, text)
+	return err
 }
 
 // nothingToReject returns the result for an endpoint that TiDB Cloud does not list. That is an error if Azure

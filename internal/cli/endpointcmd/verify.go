@@ -20,7 +20,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/registration"
 )
 
 // verifyOptions are the flags that verify and accept share.
@@ -129,11 +128,7 @@ func (o verifyOptions) verify(ctx context.Context, s *session.Session, text stri
 	if err != nil {
 		return nil, err
 	}
-	report, err := service.Verify(ctx, spec.EndpointID.String(), o.ip, nil)
-	if err == nil && s.NoAzure {
-		registration.CompleteReport(report, o.ip)
-	}
-	return report, err
+	return service.Verify(ctx, spec.EndpointID.String(), o.ip, nil)
 }
 
 // suggestAccept returns the command that accepts the endpoint of a report.

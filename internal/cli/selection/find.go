@@ -122,7 +122,11 @@ func listedAs(ctx context.Context, s *session.Session, n locate.Names, group end
 					"the endpoint named %q is in another node group of the cluster; add --node-group %s", text, c.TidbNodeGroupID)}
 			}
 		}
-		return id, &locate.UnnamedError{Err: problem.Usagef("the cluster has no endpoint named %q in TiDB Cloud; to search Azure, pass the endpoint's full resource ID, or add %s", text, missing), Missing: missing}
+		next := "to search Azure, pass the endpoint's full resource ID, or add " + missing
+		if s.NoAzure {
+			next = "ask the endpoint's owner for its resource ID, and whether it is still being created or was rejected"
+		}
+		return id, &locate.UnnamedError{Err: problem.Usagef("the cluster has no endpoint named %q in TiDB Cloud; %s", text, next), Missing: missing}
 	case 1:
 		return privatelink.ParsePrivateEndpointID(found[0])
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/registration"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -36,7 +35,10 @@ func (s *Session) Connections(ctx context.Context, group endpoint.NodeGroupID) (
 
 func connections(listed []tidbcloud.PrivateEndpointConnection) (all []endpoint.Connection) {
 	for _, c := range listed {
-		all = append(all, registration.Connection(c))
+		all = append(all, endpoint.Connection{
+			NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
+			Status: endpoint.Status(cmp.Or(c.EndpointState, "UNSPECIFIED")), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
+		})
 	}
 	return all
 }

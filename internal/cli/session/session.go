@@ -20,7 +20,7 @@ type Session struct {
 	Progress *progress.Display
 	Words    problem.Words // of the command
 	Defaults locate.Defaults
-	// NoAzure means that every request to Azure fails with failure.AzureSkipped instead of being sent.
+	// NoAzure means that Client has only the API key, and that Azure sends no request.
 	NoAzure  bool
 	FailFast bool
 	// SubnetOrigin is where Defaults.Subnet comes from, for messages.

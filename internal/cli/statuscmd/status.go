@@ -103,9 +103,6 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	if err != nil {
 		return nil, err
 	}
-	if s.NoAzure {
-		return showWithoutAzure(ctx, s, found, wait)
-	}
 	if wait {
 		err = found.Endpoint.WaitUntilActive(ctx, nil)
 	}
@@ -115,24 +112,12 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	if endpoint.StateOf(service, e) == endpoint.StateOtherService {
 		d.Warnings = []string{belongsElsewhere(ctx, a, s, service, e)}
 	}
+	if s.NoAzure {
+		d.Warnings = views.PausedWarning(service)
+	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(e.Connection)...)
-	if reason := views.ReasonAt(service, e); wait && err == nil && reason != "" {
+	if reason := views.Outage(service, e); wait && err == nil && reason != "" {
 		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
-	}
-	return d, err
-}
-
-// showWithoutAzure returns TiDB Cloud's view of one endpoint.
-func showWithoutAzure(ctx context.Context, s *session.Session, found endpoint.Listed, wait bool) (_ *output.Document, err error) {
-	service, e := found.Service, found.Endpoint.Snapshot()
-	if wait {
-		e.Connection, err = s.Registration(service, e).WaitUntilActive(ctx, e.Connection)
-	}
-	d := views.EndpointDocument(service, e)
-	views.ShowRequest(d, e, found.RequestMessage)
-	d.Warnings = append(views.PausedWarning(service), views.NoAddressWarning(e.Connection)...)
-	if wait && err == nil && views.Paused(service.ClusterState) {
-		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: the cluster is "+string(service.ClusterState)))
 	}
 	return d, err
 }

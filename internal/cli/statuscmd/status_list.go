@@ -11,7 +11,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
@@ -71,7 +70,6 @@ func (l listing) read(ctx context.Context, s *session.Session) (*output.Document
 	all, err := s.Client.List(ctx, &l.options)
 	unchecked := slices.DeleteFunc(slices.Clone(all), func(e endpoint.Listed) bool { return e.Err == nil })
 	warnings, err := tolerate(s, err, unchecked)
-	unchecked = slices.DeleteFunc(unchecked, func(e endpoint.Listed) bool { return errors.Is(e.Err, failure.AzureSkipped) })
 	switch {
 	case err != nil:
 		return nil, err

@@ -6,12 +6,11 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // With --no-azure, one note says that Azure is not checked, so the text of a result does not repeat that.
 
-func azureSkipped(e endpoint.EndpointSnapshot) bool { return e.ReadError == failure.AzureSkipped }
+func azureSkipped(e endpoint.EndpointSnapshot) bool { return e.ReadError == endpoint.CodeAzureSkipped }
 
 // StateText returns an endpoint's state as text shows it.
 func StateText(state endpoint.State, e endpoint.EndpointSnapshot) string {

@@ -19,13 +19,20 @@ func TargetOf(group endpoint.NodeGroupID, e endpoint.EndpointSnapshot) endpoint.
 	return endpoint.ServiceSnapshot{NodeGroup: group, ResourceID: e.ServiceID}
 }
 
-// OutageWarning returns a warning if an endpoint that needs no further step does not work, as when
-// its cluster is paused.
-func OutageWarning(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) []string {
-	if azureSkipped(e) {
-		return PausedWarning(service)
+// Outage returns why an endpoint that needs no further step does not work, or "" if no reason is known.
+func Outage(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) string {
+	switch {
+	case !azureSkipped(e):
+		return ReasonAt(service, e)
+	case Paused(service.ClusterState):
+		return "the cluster is " + string(service.ClusterState)
 	}
-	if reason := ReasonAt(service, e); reason != "" {
+	return ""
+}
+
+// OutageWarning returns a warning if there is an [Outage], as when the cluster is paused.
+func OutageWarning(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) []string {
+	if reason := Outage(service, e); reason != "" {
 		return []string{"applications cannot connect: " + reason}
 	}
 	return nil

@@ -1,0 +1,60 @@
+package endpointcmd
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+)
+
+const unregisterEffect = "Deleting the registration drops every connection that uses the endpoint. " +
+	"The private endpoint remains in Azure until its owner deletes it."
+
+// unregister implements disconnect --no-azure, which deletes only the registration.
+func (o disconnectOptions) unregister(ctx context.Context, a *base.App, s *session.Session) (*output.Document, error) {
+	found, err := findRegistration(ctx, s, o.endpoint, !o.dryRun && !o.mustExist, func() (endpoint.Listed, error) {
+		return selection.FindUnregistration(ctx, s, o.names, o.endpoint)
+	})
+	if err != nil {
+		return nil, err
+	}
+	if found.Endpoint.Status() == endpoint.StatusNotRegistered {
+		return o.nothingRegistered(found)
+	}
+	review := registrationReview{found: found, question: "Delete its registration?", effect: unregisterEffect}
+	if o.dryRun {
+		return review.preview(ctx, s)
+	}
+	if o.yes {
+		a.Note(unregisterEffect)
+	} else if err := review.ask(ctx, a, s); err != nil {
+		return nil, err
+	}
+	id := found.Endpoint.Snapshot().ID
+	ctx, record := effects.NewContext(ctx)
+	if err := found.Endpoint.Unregister(ctx, nil); err != nil {
+		return nil, err
+	}
+	did := record.Of(id)
+	return disconnectDocument(disconnectView{ID: id.String(), Disconnected: true, Deleted: did.MayHaveDeleted()}, id.String(), did.SawDeletion), nil
+}
+
+// nothingRegistered returns the result for an endpoint that TiDB Cloud does not list.
+func (o disconnectOptions) nothingRegistered(found endpoint.Listed) (*output.Document, error) {
+	e := found.Endpoint.Snapshot()
+	subject := cmp.Or(e.ID.String(), o.endpoint)
+	if o.mustExist {
+		return nil, nothingMatches(subject, "registration", "status --no-azure")
+	}
+	d := disconnectDocument(disconnectView{ID: e.ID.String(), Disconnected: true}, subject, false)
+	if d.Names = nil; o.dryRun {
+		d.Data, d.Cells = views.NewPlan(endpoint.Plan{Service: found.Service, Endpoint: e}), nil
+	}
+	return d, nil
+}
