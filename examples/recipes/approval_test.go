@@ -3,89 +3,122 @@ package recipes
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-func requestAccess(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, message string) error {
-	service, err := client.Service(ctx, spec.NodeGroup, nil)
+func request(ctx context.Context, azure *privatelink.Client, serviceID string, subnetID privatelink.SubnetID, out io.Writer) error {
+	service, err := privatelink.ParsePrivateLinkServiceID(serviceID)
 	if err != nil {
 		return err
 	}
-	spec.RequestMessage = message
-	_, err = service.CreateEndpoint(ctx, spec, nil)
-	return err
-}
-
-func review(ctx context.Context, client *endpoint.Client, approve func(message string) bool) error {
-	all, err := client.List(ctx, nil)
-	problems := []error{err}
-	for _, e := range all {
-		if e.State != endpoint.StateDiscovered || e.Err != nil {
-			continue // not a request, or its message could not be read
-		}
-		if approve(e.RequestMessage) {
-			problems = append(problems, e.Endpoint.Accept(ctx, nil))
-		} else {
-			problems = append(problems, e.Endpoint.Unregister(ctx, nil))
-		}
-	}
-	return errors.Join(problems...)
-}
-
-func acceptWithKey(ctx context.Context, tidb *tidbcloud.Client, clusterID, nodeGroupID, endpointID, ip string) error {
-	request := tidbcloud.CreatePrivateEndpointConnectionParameters{EndpointID: endpointID, PrivateIPAddress: ip}
-	if err := tidb.ValidatePrivateEndpointConnection(ctx, clusterID, nodeGroupID, request, nil); err != nil {
-		return err
-	}
-	poller, err := tidb.BeginCreatePrivateEndpointConnection(ctx, clusterID, nodeGroupID, request, nil)
+	subnet, err := azure.GetSubnet(ctx, subnetID, nil)
 	if err != nil {
 		return err
 	}
-	_, err = poller.PollUntilDone(ctx, nil)
+	id := privatelink.PrivateEndpointID{SubscriptionID: subnetID.SubscriptionID, ResourceGroupName: subnetID.ResourceGroupName, Name: "tidb"}
+	ep, err := azure.GetPrivateEndpoint(ctx, id, nil)
+	if errors.Is(err, privatelink.ErrNotFound) { // a creation would overwrite an existing endpoint
+		var poller *runtime.Poller[privatelink.PrivateEndpoint]
+		poller, err = azure.BeginCreatePrivateEndpoint(ctx, id, privatelink.PrivateEndpointParameters{
+			Location: subnet.Location, SubnetID: subnetID, Service: service, RequestMessage: "ticket 42",
+		}, nil)
+		if err == nil {
+			ep, err = poller.PollUntilDone(ctx, nil)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(out, ep.ID, ep.PrivateIPAddress)
 	return err
 }
 
-func TestAcceptWithKey(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
-		if err := requestAccess(t.Context(), clouds.Client, clouds.Spec, ""); err != nil {
-			t.Fatal(err)
-		}
-		requested, err := clouds.Client.Get(t.Context(), clouds.Spec, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		group, e := requested.Service.NodeGroup, requested.Endpoint.Snapshot()
-		if err := acceptWithKey(t.Context(), clouds.TiDB, group.Cluster, group.ID, e.ID.String(), e.PrivateIPAddress); err != nil {
-			t.Fatal(err)
-		}
-		if got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil || got.State != endpoint.StateActive {
-			t.Errorf("got %s and %v, want Active", got.State, err)
-		}
-	})
+func review(ctx context.Context, service *endpoint.EndpointService, endpointID, ip string, approve bool) error {
+	ep, err := service.Endpoint(ctx, endpointID, nil)
+	if err != nil {
+		return err
+	}
+	if !approve {
+		go func() { // Reject takes about 3 minutes, so it outlives the request
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Minute)
+			defer cancel()
+			if err := ep.Reject(ctx, nil); err != nil {
+				slog.Error("endpoint not rejected", "error", err)
+			}
+		}()
+		return nil
+	}
+	report, err := ep.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: ip})
+	if err != nil {
+		return err
+	}
+	if err := report.Err(); err != nil {
+		return err
+	}
+	return ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: ip})
 }
 
-func TestAcceptAndDecline(t *testing.T) {
-	for message, want := range map[string]endpoint.State{"ticket 42": endpoint.StateActive, "no ticket": endpoint.StateDisconnected} {
-		synctest.Test(t, func(t *testing.T) {
-			clouds := endpointtest.ForTest(t, nil)
-			if err := requestAccess(t.Context(), clouds.Client, clouds.Spec, message); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(time.Minute)
-			if err := review(t.Context(), clouds.Client, func(message string) bool { return message == "ticket 42" }); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(10 * time.Minute)
-			if got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil || got.State != want {
-				t.Errorf("%s: got %s and %v, want %s", message, got.State, err, want)
-			}
+func TestRequestAndReview(t *testing.T) {
+	for name, test := range map[string]struct {
+		decisions []bool
+		want      endpoint.State
+	}{
+		"approved":                 {[]bool{true}, endpoint.StateActive},
+		"approved twice":           {[]bool{true, true}, endpoint.StateActive},
+		"declined":                 {[]bool{false}, endpoint.StateDisconnected},
+		"declined after approval":  {[]bool{true, false}, endpoint.StateActive},
+		"approved while declining": {[]bool{false, true}, endpoint.StateActive},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				clouds := endpointtest.ForTest(t, nil)
+				id, ip := requestTwice(t, clouds)
+				service, err := clouds.ClientWithoutAzure.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+				if err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Minute)
+				for _, approve := range test.decisions {
+					ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+					err := review(ctx, service, id, ip, approve)
+					cancel()
+					if err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(15 * time.Minute)
+				if got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil || got.State != test.want {
+					t.Errorf("got %s and %v, want %s", got.State, err, test.want)
+				}
+			})
 		})
 	}
+}
+
+// requestTwice returns the values that request prints, and checks that a second call prints them again.
+func requestTwice(t *testing.T, clouds *endpointtest.Clouds) (id, ip string) {
+	t.Helper()
+	var out strings.Builder
+	for range 2 {
+		if err := request(t.Context(), clouds.Azure, " "+clouds.ServiceID.String()+"\n", clouds.Spec.SubnetID, &out); err != nil {
+			t.Fatal(err)
+		}
+	}
+	id, ip = clouds.Spec.ID().String(), "10.0.0.4"
+	if want := strings.Repeat(id+" "+ip+"\n", 2); out.String() != want {
+		t.Fatalf("got %q, want %q", out.String(), want)
+	}
+	return id, ip
 }

@@ -24,28 +24,6 @@ func connect(ctx context.Context, client *endpoint.Client, clusterID, subnetID s
 	return client.Connect(ctx, spec, nil)
 }
 
-func adopt(ctx context.Context, client *endpoint.Client, clusterID, endpointID string) (*endpoint.Endpoint, error) {
-	service, err := client.Service(ctx, endpoint.NodeGroupID{Cluster: clusterID}, nil)
-	if err != nil {
-		return nil, err
-	}
-	ep, err := service.Endpoint(ctx, endpointID, nil)
-	if err != nil {
-		return nil, err
-	}
-	report, err := ep.Verify(ctx, nil)
-	if err != nil {
-		return nil, err
-	}
-	if err := report.Err(); err != nil {
-		return nil, err
-	}
-	if err := ep.Accept(ctx, nil); err != nil {
-		return nil, err
-	}
-	return ep, ep.WaitUntilActive(ctx, nil)
-}
-
 func disconnect(ctx context.Context, client *endpoint.Client, clusterID, subnetID string) error {
 	spec, err := endpoint.ParseSpec(clusterID, subnetID, "orders")
 	if err != nil {
@@ -124,23 +102,6 @@ func TestSpecOptions(t *testing.T) {
 		}
 		if got := ep.Snapshot().Connection.PrivateIPAddress; got != spec.PrivateIPAddress {
 			t.Errorf("registered %s, want %s", got, spec.PrivateIPAddress)
-		}
-	})
-}
-
-func TestAdopt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
-		service, err := clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := service.CreateEndpoint(t.Context(), clouds.Spec, nil); err != nil {
-			t.Fatal(err)
-		}
-		ep, err := adopt(t.Context(), clouds.Client, clouds.Spec.NodeGroup.Cluster, clouds.Spec.ID().String())
-		if err != nil || ep.Status() != endpoint.StatusActive {
-			t.Errorf("the endpoint is not Active: %v", err)
 		}
 	})
 }
