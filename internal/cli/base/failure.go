@@ -75,7 +75,10 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 // reported returns the problems in err, without those that only repeat why the command stopped.
 func reported(w problem.Words, err error, code int) []error {
 	return slices.DeleteFunc(problem.Leaves(err), func(one error) bool {
-		return code == exit.Interrupted && errors.Is(one, context.Canceled) && w.Problem(one).Remedy == "" || code == exit.TimedOut && one == context.DeadlineExceeded
+		if code == exit.Interrupted {
+			return errors.Is(one, context.Canceled) && w.Problem(one).Remedy == ""
+		}
+		return code == exit.TimedOut && one == context.DeadlineExceeded
 	})
 }
 

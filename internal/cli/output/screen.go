@@ -42,7 +42,8 @@ func layout(rows [][]string, width int) []int {
 		for total(widths) > width {
 			widest := -1
 			for i, w := range widths {
-				if w > max(narrowest, len(rows[0][i])) && !slices.Contains(wholeColumns, rows[0][i]) && (widest < 0 || w > widths[widest]) {
+				shrinkable := w > max(narrowest, len(rows[0][i])) && !slices.Contains(wholeColumns, rows[0][i])
+				if shrinkable && (widest < 0 || w > widths[widest]) {
 					widest = i
 				}
 			}
