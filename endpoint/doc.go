@@ -18,6 +18,11 @@
 // [Client.Connect] does all of this up to Active. Your application then opens the
 // database connection. Connect is idempotent: it reads both clouds and skips the steps that are complete.
 //
+// # With only an API key
+//
+// If another team owns the network, use [NewClientWithoutAzure] for steps 1, 3 and 4. To decline
+// that team's request, call [Endpoint.Reject]. To withdraw access, call [Endpoint.Unregister].
+//
 // # Managing endpoints
 //
 //   - [Client.List] and [Client.Get] return endpoints with their [State]. [Client.FindCluster]

@@ -87,6 +87,31 @@ func TestRejectSparesANewRequestUntilItIsRead(t *testing.T) {
 	})
 }
 
+func TestRepeatedCallsSpareWhatTheCallerHasNotSeen(t *testing.T) {
+	t.Parallel()
+	asApprover(t, "", func(a approver) {
+		ep := a.open(a.ClientWithoutAzure)
+		_, err := a.Client.Connect(a.t.Context(), a.Spec, nil)
+		a.check(err)
+		for range 2 {
+			a.want(endpoint.CodeMismatch, 2*time.Minute, func(ctx context.Context) error { return ep.Unregister(ctx, nil) })
+		}
+		a.wantState(endpoint.StateActive)
+	})
+}
+
+func TestRejectNeedsNoRoleInAzure(t *testing.T) {
+	t.Parallel()
+	asApprover(t, simulator.EndpointStateDiscovered, func(a approver) {
+		a.check(a.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Status: 403, Code: "AuthorizationFailed", Times: -1}))
+		listed, err := a.Client.Get(a.t.Context(), a.Spec, nil)
+		if endpoint.CodeOf(err) != endpoint.CodePermissionDenied {
+			a.t.Fatalf("Get: got %v, want a denial", err)
+		}
+		a.want("", 3*time.Minute, rejecting(listed.Endpoint))
+	})
+}
+
 func TestRejectUnderFaults(t *testing.T) {
 	t.Parallel()
 	const deletion, validation = http.MethodDelete, simulator.OperationValidation

@@ -55,7 +55,8 @@ func (o Observation) clusterMissing() bool { return o.ServiceGone || o.NodeGroup
 // LacksPrerequisite reports whether the run is about to reject a spec that refers to a missing resource,
 // before anything has started. What an earlier read has shown is no typo, so it does not count.
 func (g Goal) LacksPrerequisite(now Situation) bool {
-	return g.Creates() && now.NotFound != nil && now.untouched() && !now.SubnetShown
+	neverShown := now.NotFound != nil && !now.SubnetShown
+	return g.Creates() && neverShown && now.untouched()
 }
 
 // recentlyChanged reports whether this run, or a call just before it, may have changed the endpoint.

@@ -47,12 +47,15 @@ func (c FailedCheck) registrationHidden() bool {
 	if !c.Endpoint.Connection.Status.Acceptable() || c.dead() {
 		return false
 	}
-	return c.Duplicate || c.inAzure() && c.Seen.Connection.Status.Registered() || c.approved() && c.oneCloudLags()
+	listedBefore := c.inAzure() && c.Seen.Connection.Status.Registered()
+	approvedInAzure := c.approved() && c.oneCloudLags()
+	return c.Duplicate || listedBefore || approvedInAzure
 }
 
 // registrationDeleted reports whether the list contains a registration that the client has deleted and seen disappear.
 func (c FailedCheck) registrationDeleted() bool {
-	return c.Retired() && c.Seen.Alive() && c.Seen.Connection.Status.Acceptable() && !c.Endpoint.Connection.Status.Acceptable()
+	seenDisappear := c.Seen.Alive() && c.Seen.Connection.Status.Acceptable()
+	return c.Retired() && seenDisappear && !c.Endpoint.Connection.Status.Acceptable()
 }
 
 // azureWentBack reports whether Azure shows less progress than it has shown before, or another private endpoint.
@@ -86,7 +89,8 @@ func (c FailedCheck) cloudsDisagree() bool {
 	case !c.listed() && c.Service.ClusterState != "" && c.Service.ClusterState != tidbcloud.ClusterStateActive:
 		return false // the cluster explains why TiDB Cloud rejects the endpoint
 	}
-	return c.oneCloudLags() || v.Targets && e.PrivateIPAddress == "" && !c.AddressDenied
+	addressMissing := v.Targets && e.PrivateIPAddress == "" && !c.AddressDenied
+	return c.oneCloudLags() || addressMissing
 }
 
 // Confirmed reports whether the failure is real, given how long every read has shown it. FailFast accepts a

@@ -107,9 +107,11 @@ func (r *Run) beginDelete(ctx context.Context) error {
 			return nil
 		}
 		return errs.Wrap(errs.OpDisconnect, r.endpoint.ID.String(), err)
-	case err != nil && r.Situation().Dangling() && !retryable(model.ActionDeleteEndpoint, err) && !errors.Is(err, failure.ErrAuthentication):
-		return nil // the reads have shown nothing to delete
 	case err != nil:
+		lasting := !retryable(model.ActionDeleteEndpoint, err) && !errors.Is(err, failure.ErrAuthentication)
+		if lasting && r.Situation().Dangling() {
+			return nil // the reads have shown nothing to delete
+		}
 		return errs.Wrap(errs.OpDisconnect, r.endpoint.ID.String(), err)
 	}
 	r.operation = &operation{poller.Poll, poller.Done, func(ctx context.Context) error {

@@ -107,7 +107,7 @@ func (r *Run) validate(ctx context.Context, address string) (refusal, err error)
 				return result{}, err
 			}
 		}
-		inconclusive := errors.Is(err, failure.ErrTemporary) || errors.Is(err, failure.ErrAuthentication) || errs.NotShown(err)
+		inconclusive := errs.Transient(err) || errs.NotShown(err)
 		rejected := errs.Rejected(err) && !inconclusive
 		switch {
 		case rejected, errors.Is(err, failure.ErrValidationResult):

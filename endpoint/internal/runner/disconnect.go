@@ -35,8 +35,9 @@ func (c *Client) Disconnect(ctx context.Context, spec model.Spec) (err error) {
 func (r *Run) continueRemoval() {
 	earlier, ok := r.client.removals.take(r.spec)
 	e := r.endpoint.Snapshot()
-	if !ok || e.NetworkInterfaceID != "" && e.NetworkInterfaceID != earlier.Last.NetworkInterfaceID ||
-		e.Connection.ID != "" && e.Connection.ID != earlier.Last.Connection.ID {
+	newEndpoint := e.NetworkInterfaceID != "" && e.NetworkInterfaceID != earlier.Last.NetworkInterfaceID
+	newRegistration := e.Connection.ID != "" && e.Connection.ID != earlier.Last.Connection.ID
+	if !ok || newEndpoint || newRegistration {
 		return
 	}
 	r.state.InheritRemoval(earlier.State)

@@ -20,7 +20,7 @@ func (c *Client) towardInTiDBCloud(ctx context.Context, e *remote.Endpoint, goal
 	known := e.BeginCall()
 	run, err := c.beginAt(ctx, e, model.Spec{EndpointID: e.ID}, goal)
 	run.recorded = known.Registration
-	if errs.RequestFailed(err) && retryable(model.ActionNone, err) {
+	if retryableRead(err) {
 		run.state.Action = model.ActionConfirm
 		err = run.tolerate(ctx, err)
 	}

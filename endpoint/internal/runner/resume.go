@@ -44,14 +44,15 @@ func (r *Run) CatchUp(ctx context.Context) error {
 		}
 		if r.state.Action == model.ActionNone {
 			ready, err := r.stillReady(ctx)
-			if ready || (errors.Is(err, failure.ErrTemporary) || errors.Is(err, failure.ErrAuthentication)) && !errs.NotShown(err) {
+			if ready || errs.Transient(err) && !errs.NotShown(err) {
 				return err
 			}
 			r.state.Started, r.located = false, false
 			return r.readAll(ctx)
 		}
 		err := r.readFor(ctx, r.state.Action.Awaits())
-		if errors.Is(err, failure.ErrNotFound) || r.goal.Removes() && r.state.Action != model.ActionConfirm && errors.Is(err, failure.ErrPermission) {
+		deniedRemoval := r.goal.Removes() && r.state.Action != model.ActionConfirm && errors.Is(err, failure.ErrPermission)
+		if errors.Is(err, failure.ErrNotFound) || deniedRemoval {
 			return r.readAll(ctx) // several calls must then confirm what is missing
 		}
 		return err
@@ -68,9 +69,11 @@ func (r *Run) stillReady(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	now := r.Situation()
-	_, clusterErr := model.ClusterStopped(now.Service.ClusterState)
+	if _, stopped := model.ClusterStopped(now.Service.ClusterState); errors.Is(stopped, failure.ErrNotFound) {
+		return false, nil
+	}
 	v := now.Verdict(r.spec)
-	return v.Ready && v.Described() && now.Service.Ready() && !errors.Is(clusterErr, failure.ErrNotFound), nil
+	return v.Ready && v.Described() && now.Service.Ready(), nil
 }
 
 // Ending is how the call before a [Run.Advance] ended.
@@ -89,8 +92,11 @@ func (r *Run) Advance(ctx context.Context, earlier Ending) error {
 		r.state.Doubt = decide.Doubt{} // a change that failed was confirmed for another state of the endpoint
 	}
 	err := r.choose()
-	for attempted := false; err == nil && !attempted && r.state.Action.Changes() && !r.state.ReadFailed(); {
-		attempted, err = r.change(ctx)
+	for err == nil && r.state.Action.Changes() && !r.state.ReadFailed() {
+		var attempted bool
+		if attempted, err = r.change(ctx); attempted {
+			break
+		}
 	}
 	if r.state.ReadFailed() {
 		return r.state.Trouble.Err // the read that precedes a change has failed

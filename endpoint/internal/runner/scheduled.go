@@ -71,5 +71,6 @@ func (r *Run) ChecksRole() bool {
 
 // FoundAnother reports whether the run has read a private endpoint that provably differs from its spec.
 func (r *Run) FoundAnother() bool {
-	return r.state.Started && r.outcome.Looked && !r.state.Doubt.IsZero() && len(r.Situation().Verdict(r.spec).Differences()) > 0
+	confirming := r.state.Started && r.outcome.Looked && !r.state.Doubt.IsZero()
+	return confirming && len(r.Situation().Verdict(r.spec).Differences()) > 0
 }

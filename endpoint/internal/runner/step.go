@@ -81,7 +81,7 @@ func (r *Run) Step(ctx context.Context) error {
 // start reads for the first time. A failed read ends a blocking call, since nothing has begun yet.
 func (r *Run) start(ctx context.Context) error {
 	err := r.readAll(ctx)
-	if r.scheduled && (err == nil || errs.RequestFailed(err) && retryable(model.ActionNone, err)) {
+	if r.scheduled && (err == nil || retryableRead(err)) {
 		err = r.tolerate(ctx, err)
 	}
 	r.state.Started = err == nil && !r.state.ReadFailed()
@@ -89,6 +89,11 @@ func (r *Run) start(ctx context.Context) error {
 		r.continueRemoval()
 	}
 	return err
+}
+
+// retryableRead reports whether err is a failed read that may succeed a little later.
+func retryableRead(err error) bool {
+	return errs.RequestFailed(err) && retryable(model.ActionNone, err)
 }
 
 // track calls send and records the outcome of its requests. The step counts as a read unless send makes a change.
@@ -129,10 +134,11 @@ func (r *Run) choose() (err error) {
 		r.noteDeletionInProgress(s.Endpoint)
 	}
 	r.state.Memory, r.pause, err = decide.Next(r.goal, r.spec, r.client.Timing(), r.state.Memory, s)
-	if err == nil {
-		r.rememberOwner()
+	if err != nil {
+		return err
 	}
-	if err == nil && r.state.Action == model.ActionNone && !r.state.ReadFailed() && !r.goal.Plans() {
+	r.rememberOwner()
+	if r.state.Action == model.ActionNone && !r.state.ReadFailed() && !r.goal.Plans() {
 		if r.goal.Keeps() {
 			r.endpoint.Identify(false)
 		}
@@ -141,7 +147,7 @@ func (r *Run) choose() (err error) {
 			r.report(remote.StepTags, r.Resource(), "different", warning)
 		}
 	}
-	return err
+	return nil
 }
 
 // Throttled reports whether err asks for a pause that the run's scheduler observes.

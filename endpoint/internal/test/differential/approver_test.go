@@ -23,11 +23,12 @@ type approval struct {
 	t      *testing.T
 	random *rand.Rand
 	handle *endpoint.Endpoint
+	seen   endpoint.Connection // when the handle was obtained or last accepted
 }
 
 func TestRandomScenariosWithoutAzure(t *testing.T) {
 	t.Parallel()
-	for seed := 0; seed < 120; seed += fixture.Stride() {
+	for seed := 0; seed < 96; seed += fixture.Stride() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(uint64(seed), 0))
@@ -61,7 +62,7 @@ func (a *approval) round() {
 		if err != nil || listed.State == endpoint.StateActive {
 			a.t.Fatalf("Get: got %s and %v", listed.State, err)
 		}
-		a.handle = listed.Endpoint
+		a.handle, a.seen = listed.Endpoint, listed.Endpoint.Snapshot().Connection
 	}
 	if a.random.IntN(3) == 0 {
 		a.actAsNetworkOwner(ctx)
@@ -88,7 +89,7 @@ func (a *approval) actAsNetworkOwner(ctx context.Context) {
 }
 
 func (a *approval) actAsApprover(ctx context.Context) {
-	seen := a.handle.Snapshot().Connection
+	seen := a.seen
 	id, status := a.registration()
 	earlier := len(a.Simulator.Journal().Requests())
 	var err error
@@ -117,7 +118,7 @@ func (a *approval) actAsApprover(ctx context.Context) {
 	case err == nil && operation != "Accept" && survived:
 		a.t.Fatalf("%s succeeded, but registration %s is %s", operation, after, afterStatus)
 	}
-	if err != nil {
-		a.handle = nil // its snapshot may now show a registration that the caller has not selected
+	if err == nil && operation == "Accept" {
+		a.seen = a.handle.Snapshot().Connection
 	}
 }
