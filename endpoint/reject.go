@@ -18,7 +18,7 @@ type RejectOptions struct {
 // TiDB Cloud has no conditional deletion (described), so Reject first reads the registration for
 // [ClientOptions].ConfirmAfter, in case somebody has just accepted it. The deletion then takes about a minute.
 // The deadline must leave more than ConfirmAfter, because each call starts the confirmation again. Once TiDB Cloud
-// has accepted the deletion, another call on the same Endpoint continues to wait, whatever its deadline.
+// has accepted the deletion, repeated calls on the same Endpoint finish with any deadline.
 func (e *Endpoint) Reject(ctx context.Context, _ *RejectOptions) error {
 	if e.engine == nil {
 		return errNoClient("reject endpoint")
