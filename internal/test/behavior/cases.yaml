@@ -66,7 +66,7 @@ library:
       - clean up
       - four steps
   - name: Go, overlapping networks
-    states: [Active in an overlap, Discovered in an overlap, Gone in an overlap, Rejected in an overlap]
+    states: [Active in an overlap, Discovered in an overlap, Gone in an overlap, Rejected in an overlap, Disconnected in an overlap]
     calls: *calls
   - name: Go, monitor
     timeout: 30.5s
