@@ -8,3 +8,16 @@
     - 'result: "azure=[staging tidb] tidbcloud=[staging tidb]" -> "azure=[staging] tidbcloud=[staging tidb]"'
     - 'time: 1m0s -> *'
     - 'requests: 19 -> *'
+
+- reason: A permanent failure of Verify seemed temporary, because a list that cannot change its result had failed.
+  cases:
+    - 'Go, all clusters unavailable: Endpoint.Verify (Rejected)'
+    - 'Go, all clusters unavailable: Service.Verify (Rejected)'
+    - 'Go, all clusters unavailable: four steps (Rejected)'
+  changes: ['lost: ErrTemporary']
+
+- reason: A throttled optional read stopped the creation. The call now continues until its deadline, which ends before the activation.
+  cases:
+    - 'Go, network throttled: Connect (no endpoint)'
+    - 'Go, network throttled: four steps (no endpoint)'
+  changes: ['lost: ErrRateLimited', 'lost: ErrTemporary', 'lost: azcore.ResponseError', 'time: 0s -> *', 'requests: 5 -> *']
