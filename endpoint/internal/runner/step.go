@@ -96,16 +96,22 @@ func retryableRead(err error) bool {
 	return errs.RequestFailed(err) && retryable(model.ActionNone, err)
 }
 
-// track calls send and records the outcome of its requests. The step counts as a read unless send makes a change.
-func (r *Run) track(ctx context.Context, send func(context.Context) error) error {
+// track calls read and records the outcome of its requests.
+func (r *Run) track(ctx context.Context, read func(context.Context) error) error {
+	defer r.endStep()
+	return read(r.beginStep(ctx))
+}
+
+// beginStep returns a context whose requests are recorded until endStep. The step counts as a read by default.
+func (r *Run) beginStep(ctx context.Context) context.Context {
 	r.effects = effects.FromContext(ctx)
 	r.progress = r.client.Progress(ctx)
 	r.outcome = decide.Outcome{Looked: true, Oldest: time.Now()}
 	ctx = r.progress.WatchPauses(ctx, r.Resource(), 1+r.state.Retried)
-	err := send(policy.WithCaptureResponse(ctx, &r.response))
-	r.outcome.Hint, r.response = pipeline.RetryAfter(r.response), nil
-	return err
+	return policy.WithCaptureResponse(ctx, &r.response)
 }
+
+func (r *Run) endStep() { r.outcome.Hint, r.response = pipeline.RetryAfter(r.response), nil }
 
 // tolerate returns nil for a failed read that the run should repeat.
 func (r *Run) tolerate(ctx context.Context, err error) error {
