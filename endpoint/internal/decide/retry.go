@@ -21,6 +21,9 @@ func (m *Memory) RetryRead(err error, t Timing, now time.Time) bool {
 	return !m.Trouble.Confirmed(t.ConfirmAfter, now)
 }
 
+// ReadAgain makes a full read the next action. It serves a run whose first read failed before any decision.
+func (m *Memory) ReadAgain() { m.Action = model.ActionConfirm }
+
 // RetryChange counts a transient failure of a change, and reports whether the run should try again.
 func (m *Memory) RetryChange(action model.Action, err error, service model.ServiceSnapshot, t Timing, now time.Time) bool {
 	m.Refused.Add(string(action), now)

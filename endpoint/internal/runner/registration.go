@@ -21,7 +21,7 @@ func (c *Client) towardInTiDBCloud(ctx context.Context, e *remote.Endpoint, goal
 	run, err := c.beginAt(ctx, e, model.Spec{EndpointID: e.ID}, goal)
 	run.recorded = known.Registration
 	if retryableRead(err) {
-		run.state.Action = model.ActionConfirm
+		run.state.ReadAgain()
 		err = run.tolerate(ctx, err)
 	}
 	if !goal.Keeps() {
