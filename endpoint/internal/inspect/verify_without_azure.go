@@ -39,7 +39,7 @@ func (v *verification) checkAddressWithoutAzure() Check {
 // not accept, and for which no other check has found a cause.
 func (v *verification) askOwner(check Check) Check {
 	unexplained := check.Code == failure.CodeNotReady || check.Code == failure.CodeInvalidArgument
-	if !v.withoutAzure() || v.here.Status != "" || !unexplained {
+	if !v.withoutAzure() || !v.here.Status.Acceptable() || !unexplained {
 		return check
 	}
 	return failed(check.Name, check.Code, check.Found,
