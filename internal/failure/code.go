@@ -42,6 +42,7 @@ const (
 	CodeRequestRejected       Code = "RequestRejected"
 	CodeTimeout               Code = "Timeout"
 	CodeCanceled              Code = "Canceled"
+	CodeAzureSkipped          Code = "AzureSkipped"
 	CodeUnexpected            Code = "Unexpected"
 )
 
@@ -59,7 +60,7 @@ func (c Code) Is(target error) bool {
 // sentinel returns nil for a code that this release does not know.
 func (c Code) sentinel() error {
 	switch c {
-	case CodeInvalidArgument, AzureSkipped:
+	case CodeInvalidArgument, CodeAzureSkipped:
 		return ErrInvalidArgument
 	case CodeNotFound:
 		return ErrNotFound

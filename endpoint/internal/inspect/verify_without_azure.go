@@ -9,7 +9,7 @@ import (
 )
 
 // withoutAzure reports whether the client has no access to Azure.
-func (v *verification) withoutAzure() bool { return errors.Is(v.azureErr, failure.AzureSkipped) }
+func (v *verification) withoutAzure() bool { return errors.Is(v.azureErr, failure.CodeAzureSkipped) }
 
 // lacksAddress reports whether nothing could check the endpoint, so that a mistyped resource ID would pass.
 func (v *verification) lacksAddress() bool {

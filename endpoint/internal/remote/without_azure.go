@@ -20,7 +20,7 @@ func (c *Client) RequireAzure(op string) error {
 func (e *Endpoint) SkipAzure() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.snapshot.ReadError = failure.AzureSkipped
+	e.snapshot.ReadError = failure.CodeAzureSkipped
 	e.azureAt = time.Now()
 }
 
@@ -30,7 +30,7 @@ func (e *Endpoint) ForgetConnectionStatus() {
 	defer e.mu.Unlock()
 	if e.snapshot.ProvisioningState != "" {
 		e.snapshot.ConnectionStatus = ""
-		e.snapshot.ReadError = failure.AzureSkipped
+		e.snapshot.ReadError = failure.CodeAzureSkipped
 	}
 }
 

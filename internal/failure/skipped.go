@@ -1,4 +1,0 @@
-package failure
-
-// AzureSkipped is endpoint.CodeAzureSkipped.
-const AzureSkipped Code = "AzureSkipped"
