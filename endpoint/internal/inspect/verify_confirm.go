@@ -65,7 +65,8 @@ func (v *verification) incomplete() bool {
 		unreadable = false // TiDB Cloud's list can still be compared with its validation
 	}
 	rejectedKey := errors.Is(v.validateErr, failure.ErrAuthentication)
-	return unreadable || rejectedKey || v.outage() || errors.Join(v.idErr, v.serviceErr, v.hereErr) != nil
+	failed := unreadable || errors.Join(v.idErr, v.serviceErr, v.hereErr) != nil
+	return failed || rejectedKey || v.outage()
 }
 
 // outage reports whether a request has failed with a transient error.
