@@ -23,6 +23,7 @@ func TestCommandsFollowTheServer(t *testing.T) {
 	}{
 		{"audit", "Gone", "", exit.Pending, time.Second},
 		{"audit --interval 5s", "Gone", "", exit.Pending, 5 * time.Second},
+		{"audit --interval 1m", "Gone", "", exit.Pending, time.Minute},
 		{"audit", "Gone", "TIDBCLOUD_DEDICATED", exit.Pending, time.Minute},
 		{"disconnect ID --yes", "", "", exit.Done, 2 * time.Second},
 		{"disconnect ID --yes", "", "PRIVATELINKSIM_", exit.Done, 2 * time.Minute},

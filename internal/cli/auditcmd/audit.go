@@ -61,6 +61,7 @@ const incompleteWarning = "the audit timed out, so these findings are incomplete
 func Audit(a *base.App) *cobra.Command {
 	var subscriptions, clusters []string
 	var interval time.Duration
+	var intervalFlag *pflag.Flag
 	var all bool
 	var deletion deleteOptions
 	return a.NewCommand(base.Command{
@@ -99,6 +100,7 @@ name, and then run the command in the warning, which has --host-names-unused.`,
 			flags.StringArrayVar(&clusters, "cluster", nil, "ID or name of a `cluster` to audit (repeatable, default $"+base.EnvCluster+", or all clusters on Azure)")
 			flags.BoolVarP(&all, "all-clusters", "A", false, "Audit all clusters on Azure, even if a default cluster is set")
 			flags.DurationVar(&interval, "interval", defaultInterval, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
+			intervalFlag = flags.Lookup("interval")
 			deletion.addFlags(flags)
 		},
 		Check: func() error {
@@ -132,7 +134,7 @@ name, and then run the command in the warning, which has --host-names-unused.`,
 				if a.Output != output.FormatJSON { // programs parse the lines on stderr
 					s.Progress.Print("audit", fmt.Sprintf("reading both clouds (and again after %s to confirm any findings)", interval))
 				}
-				if interval == defaultInterval {
+				if !intervalFlag.Changed {
 					interval = 0 // the library converts its default once both clouds have responded
 				}
 				interval = a.RealTime(interval)
