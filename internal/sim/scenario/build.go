@@ -92,6 +92,10 @@ func (b *builder) addCluster(c cluster) error {
 	if c.Project != "" && b.projects[c.Project] == "" {
 		b.projects[c.Project] = b.sim.AddProject(c.Project)
 	}
+	// Only a service that is being created can fail, so its creation must take time.
+	if c.Service == serviceFailed && b.setInstant(false) {
+		defer b.setInstant(true)
+	}
 	var ids simulator.ClusterIDs
 	err := b.apply("AddCluster", &ids, simulator.Cluster{
 		ID: c.ID, DisplayName: c.Name, RegionID: c.Region, ProjectID: b.projects[c.Project], JustCreated: c.Service == serviceCreating || c.Service == serviceFailed,
@@ -110,6 +114,11 @@ func (b *builder) addCluster(c cluster) error {
 		return b.sim.FailService(ids.ClusterID)
 	}
 	return nil
+}
+
+// setInstant selects whether operations take no time, and reports whether that is a change.
+func (b *builder) setInstant(instant bool) bool {
+	return b.apply("SetInstant", new(any), map[string]bool{"instant": instant}) == nil
 }
 
 func (b *builder) addNodeGroups() error {

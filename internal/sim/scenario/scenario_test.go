@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
@@ -62,6 +63,26 @@ func inUTF16(order binary.AppendByteOrder, text string) string {
 		data = order.AppendUint16(data, unit)
 	}
 	return string(data)
+}
+
+func TestFailedServiceWithoutDurations(t *testing.T) {
+	t.Parallel()
+	s, err := Parse("s.yaml", []byte("clusters: [{name: a, service: Failed}, {name: b, service: Creating}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim, err := s.Build(simulator.Options{Clock: simulator.Manual(), Durations: simulator.NoDurations()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim.Advance(time.Second)
+	got := map[string]string{}
+	for _, c := range sim.Snapshot().Clusters {
+		got[c.DisplayName] = fmt.Sprint(c.NodeGroups[0].ServiceState)
+	}
+	if diff := cmp.Diff(map[string]string{"a": "FAILED", "b": "ACTIVE"}, got); diff != "" {
+		t.Errorf("service states (-want +got):\n%s", diff)
+	}
 }
 
 func TestEverySpellingGivesTheSameState(t *testing.T) {
