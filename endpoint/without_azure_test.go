@@ -302,3 +302,34 @@ func TestNoConnectionStringForWhatTheClientHasJustUnregistered(t *testing.T) {
 		}
 	})
 }
+
+func TestOneWrongFirstReadEndsNoCallWithoutAzure(t *testing.T) {
+	t.Parallel()
+	for _, fault := range []simulator.Fault{{Status: 400}, {Status: 404}, {Status: 404, Body: "<html>"}} {
+		for want, call := range map[endpoint.State]func(context.Context, *endpoint.Endpoint) error{
+			endpoint.StateDisconnected: func(ctx context.Context, ep *endpoint.Endpoint) error { return ep.Reject(ctx, nil) },
+			endpoint.StateActive: func(ctx context.Context, ep *endpoint.Endpoint) error {
+				return ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: firstAddress})
+			},
+		} {
+			asApprover(t, simulator.EndpointStateDiscovered, func(a approver) {
+				ep := a.open(a.ClientWithoutAzure)
+				a.check(a.Simulator.InjectFault(fault))
+				a.check(call(a.within(time.Hour), ep))
+				a.wantState(want)
+			})
+		}
+	}
+}
+
+func TestAcceptWithoutAzureRefersToTheEndpointsOwner(t *testing.T) {
+	t.Parallel()
+	for _, state := range []simulator.EndpointState{"", simulator.EndpointStateRejected} {
+		asApprover(t, state, func(a approver) {
+			err := a.open(a.ClientWithoutAzure).Accept(a.within(time.Hour), &endpoint.AcceptOptions{PrivateIPAddress: firstAddress})
+			if endpoint.CodeOf(err) != endpoint.CodeInvalidArgument || !strings.HasSuffix(err.Error(), "If it was rejected, its owner must re-create it") {
+				a.t.Errorf("%q: got %v, want InvalidArgument with a remedy for the owner", state, err)
+			}
+		})
+	}
+}

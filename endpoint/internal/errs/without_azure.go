@@ -6,6 +6,9 @@ import "github.com/tidb-azure/tidbprivatelink/internal/failure"
 const (
 	// RemedyAskToRecreate is the remedy for a connection that cannot be Approved again.
 	RemedyAskToRecreate failure.Advice = "ask the endpoint's owner to re-create the private endpoint, then accept it"
+	// RemedyAskOwner is the remedy for an endpoint that TiDB Cloud does not accept, for a reason that only Azure shows.
+	RemedyAskOwner failure.Advice = "ask the endpoint's owner to check the resource ID, and that the private endpoint connects to this cluster's endpoint service. " +
+		"If the private endpoint is still being created, try again later. If it was rejected, its owner must re-create it"
 	// RemedyRejectFailed is the remedy for a FAILED registration.
 	RemedyRejectFailed failure.Advice = "delete the registration[ with {Endpoint.Reject}], then ask the endpoint's owner to re-create the private endpoint"
 	// RemedyUnregisterAccepted is the remedy for an attempt to reject a PENDING or ACTIVE endpoint.

@@ -42,7 +42,5 @@ func (v *verification) askOwner(check Check) Check {
 	if !v.withoutAzure() || !v.here.Status.Acceptable() || !unexplained {
 		return check
 	}
-	return failed(check.Name, check.Code, check.Found,
-		"ask the endpoint's owner to check the resource ID, and that the private endpoint connects to this cluster's endpoint service. "+
-			"If the private endpoint is still being created, try again later. If it was rejected, its owner must re-create it")
+	return failed(check.Name, check.Code, check.Found, errs.RemedyAskOwner)
 }

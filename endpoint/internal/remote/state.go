@@ -63,6 +63,11 @@ func (e *Endpoint) ExplainRejection(err error) error {
 			Remedy: "wait until Azure has provisioned the private endpoint, then try again", Err: failure.Mark(failure.CodeNotReady, err),
 		}
 	}
+	var rejection *failure.Error
+	if e.Service.Client.Options.WithoutAzure && errors.As(err, &rejection) {
+		advised := *rejection
+		return failure.Advise(&advised, errs.RemedyAskOwner)
+	}
 	return err
 }
 

@@ -20,7 +20,7 @@ func (c *Client) towardInTiDBCloud(ctx context.Context, e *remote.Endpoint, goal
 	known := e.BeginCall()
 	run, err := c.beginAt(ctx, e, model.Spec{EndpointID: e.ID}, goal)
 	run.recorded = known.Registration
-	if retryableRead(err) {
+	if err != nil && !conclusive(err) {
 		run.state.ReadAgain()
 		err = run.tolerate(ctx, err)
 	}
@@ -40,6 +40,12 @@ func (c *Client) towardInTiDBCloud(ctx context.Context, e *remote.Endpoint, goal
 		e.Identify(true)
 	}
 	return run, err
+}
+
+// conclusive reports whether a failed first read shows a problem with the API key or the cluster. Any other
+// failure may be an outage or one wrong response.
+func conclusive(err error) bool {
+	return errors.Is(err, failure.ErrAuthentication) || errors.Is(err, failure.ErrPermission) || errors.Is(err, failure.ErrNotFound)
 }
 
 // Reject implements endpoint.Endpoint.Reject.
