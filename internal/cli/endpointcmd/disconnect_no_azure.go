@@ -3,6 +3,8 @@ package endpointcmd
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
@@ -11,6 +13,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
 const unregisterEffect = "Deleting the registration drops every connection that uses the endpoint. " +
@@ -25,6 +29,7 @@ func (o disconnectOptions) unregister(ctx context.Context, a *base.App, s *sessi
 		return nil, err
 	}
 	if found.Endpoint.Status() == endpoint.StatusNotRegistered {
+		o.warnOfOtherClusters(ctx, s, found)
 		return o.nothingRegistered(found)
 	}
 	review := registrationReview{found: found, question: "Delete its registration?", effect: unregisterEffect}
@@ -43,6 +48,23 @@ func (o disconnectOptions) unregister(ctx context.Context, a *base.App, s *sessi
 	}
 	did := record.Of(id)
 	return disconnectDocument(disconnectView{ID: id.String(), Disconnected: true, Deleted: did.MayHaveDeleted()}, id.String(), did.SawDeletion), nil
+}
+
+// warnOfOtherClusters names the registrations that the user may have meant, because they keep their access.
+func (o disconnectOptions) warnOfOtherClusters(ctx context.Context, s *session.Session, found endpoint.Listed) {
+	listed, err := s.Everywhere(ctx)
+	if err != nil {
+		s.Warn(fmt.Sprintf("other clusters could not be searched (error code %s); if the endpoint is registered with one, pass its --cluster", problem.Code(err)))
+	}
+	text := failure.Pasted(o.endpoint)
+	id := found.Endpoint.Snapshot().ID.String()
+	for _, c := range listed {
+		matches := strings.EqualFold(c.EndpointID, id) || strings.EqualFold(failure.LastSegment(c.EndpointID), text)
+		if matches && c.NodeGroup.Cluster != found.Service.NodeGroup.Cluster {
+			s.Warn(fmt.Sprintf("%s is %s at another cluster; if you meant that registration, pass --cluster %s --node-group %s",
+				c.EndpointID, c.Status, c.NodeGroup.Cluster, c.NodeGroup.ID))
+		}
+	}
 }
 
 // nothingRegistered returns the result for an endpoint that TiDB Cloud does not list.

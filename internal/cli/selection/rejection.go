@@ -3,6 +3,7 @@ package selection
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -15,6 +16,12 @@ import (
 // FindRejection resolves the argument of reject. An endpoint that is not found is not an error, so that the
 // command can be repeated. The result then has no registration, and its resource ID may be unknown.
 func FindRejection(ctx context.Context, s *session.Session, n locate.Names, text string) (endpoint.Listed, error) {
+	return findRegistration(ctx, s, n, text, false)
+}
+
+// findRegistration implements [FindRejection]. With wholeCluster, an endpoint counts as missing only if every node
+// group could be searched.
+func findRegistration(ctx context.Context, s *session.Session, n locate.Names, text string, wholeCluster bool) (endpoint.Listed, error) {
 	group, err := n.NodeGroupID(s.Defaults)
 	if err != nil {
 		return endpoint.Listed{}, err
@@ -35,11 +42,14 @@ func FindRejection(ctx context.Context, s *session.Session, n locate.Names, text
 			return found, err
 		}
 	}
-	others, _ := s.InOtherNodeGroups(ctx, found.Service.NodeGroup) // nothing is deleted either way
+	others, err := s.InOtherNodeGroups(ctx, found.Service.NodeGroup)
 	for _, c := range others {
 		if strings.EqualFold(failure.LastSegment(c.EndpointID), failure.Pasted(text)) || strings.EqualFold(c.EndpointID, spec.EndpointID.String()) {
 			return found, problem.Usagef("%s is in another node group of the cluster; add --node-group %s", c.EndpointID, c.TidbNodeGroupID)
 		}
+	}
+	if err != nil && wholeCluster {
+		return found, fmt.Errorf("search the cluster's other node groups for %q (to skip this search, pass --node-group): %w", failure.Pasted(text), err)
 	}
 	return found, nil
 }

@@ -17,13 +17,14 @@ func FindUnregistration(ctx context.Context, s *session.Session, n locate.Names,
 	if err != nil {
 		return endpoint.Listed{}, err
 	}
-	found, err := FindRejection(ctx, s, n, text)
+	wholeCluster := a.spec.NodeGroup.ID == ""
+	found, err := findRegistration(ctx, s, n, text, wholeCluster)
 	disputed := a.needsSearch() || a.whyOverridden != ""
 	if err != nil || !disputed || found.Endpoint.Status() == endpoint.StatusNotRegistered {
 		return found, err
 	}
 	selected := found.Endpoint.Snapshot().ID
-	listed, err := listedIDs(ctx, s, found.Service.NodeGroup, a.spec.NodeGroup.ID == "")
+	listed, err := listedIDs(ctx, s, found.Service.NodeGroup, wholeCluster)
 	if err != nil {
 		return found, searchFailed(selected.Name, err)
 	}
