@@ -33,6 +33,8 @@ func awaitByKey(_ model.Spec, now Situation) (model.Action, error) {
 		return model.ActionNone, now.statusError(errs.OpAwait, failure.CodeUnusable, errs.RemedyRejectFailed)
 	case status == model.StatusDeleting:
 		return model.ActionNone, now.statusError(errs.OpAwait, failure.CodeNotReady, errs.RemedyAskToRecreate)
+	case status == "":
+		return model.ActionNone, now.statusError(errs.OpAwait, failure.CodeNotReady, errs.RemedyNotListed)
 	case status.Acceptable():
 		return model.ActionNone, now.statusError(errs.OpAwait, failure.CodeNotReady, errs.RemedyAccept)
 	}
