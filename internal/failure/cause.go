@@ -6,6 +6,10 @@ import (
 	"slices"
 )
 
+// ErrUnconfirmed marks a timeout during a confirmation. A new call starts the confirmation again, so the same
+// timeout may never be enough.
+var ErrUnconfirmed = errors.New("not confirmed")
+
 // AlsoMatching returns an error with the text and the code of err that also matches other.
 func AlsoMatching(err, other error) error {
 	marks := errors.Join(CodeOf(err), other)

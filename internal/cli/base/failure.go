@@ -68,7 +68,7 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 	case exit.Usage:
 		_, _ = fmt.Fprintf(a.Log, "Run '%s --help' for usage.\n", c.CommandPath())
 	case exit.TimedOut, exit.Interrupted:
-		a.tellHowToGoOn(code)
+		a.tellHowToGoOn(err, code)
 	}
 }
 
@@ -92,13 +92,13 @@ func plainLines(text string) string {
 }
 
 // tellHowToGoOn repeats the command line: what was begun is found again.
-func (a *App) tellHowToGoOn(code int) {
-	why, remedy := a.howToResume(code)
+func (a *App) tellHowToGoOn(err error, code int) {
+	why, remedy := a.howToResume(err, code)
 	_, _ = fmt.Fprintln(a.Log, strings.TrimSpace(why+" "+remedy))
 }
 
 // howToResume explains why a command stopped early, and how to resume it.
-func (a *App) howToResume(code int) (why, remedy string) {
+func (a *App) howToResume(err error, code int) (why, remedy string) {
 	why = "Interrupted."
 	if code == exit.TimedOut {
 		why = fmt.Sprintf("Timed out after %s.", a.timeout)
@@ -118,14 +118,31 @@ func (a *App) howToResume(code int) (why, remedy string) {
 	default:
 		why += " Changes made so far were not rolled back."
 	}
-	if len(a.ResumeFlags) > 0 {
-		end := slices.Index(a.args, "--") // no flag can follow it
-		if end < 0 {
-			end = len(a.args)
-		}
-		return why, "To resume, run:\n  " + problem.CommandLine(slices.Concat(a.args[:end], a.ResumeFlags, a.args[end:]))
+	end := slices.Index(a.args, "--") // no flag can follow it
+	if end < 0 {
+		end = len(a.args)
 	}
-	return why, cmp.Or(a.ResumeAdvice, "To resume, run the same command:") + "\n  " + problem.CommandLine(a.args)
+	flags := a.args[:end]
+	if errors.Is(err, failure.ErrUnconfirmed) && a.timeout < defaultTimeout {
+		flags = withoutTimeout(flags)
+	}
+	args, advice := slices.Concat(flags, a.ResumeFlags, a.args[end:]), "To resume, run:"
+	if slices.Equal(args, a.args) {
+		advice = "To resume, run the same command:"
+	}
+	return why, cmp.Or(a.ResumeAdvice, advice) + "\n  " + problem.CommandLine(args)
+}
+
+// withoutTimeout returns args without the --timeout flag and its value.
+func withoutTimeout(args []string) (kept []string) {
+	for i := 0; i < len(args); i++ {
+		if args[i] == "--timeout" {
+			i++
+		} else if !strings.HasPrefix(args[i], "--timeout=") {
+			kept = append(kept, args[i])
+		}
+	}
+	return kept
 }
 
 // WordsOf returns the names that remedies use for a command. It omits the settings that the command

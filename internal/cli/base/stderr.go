@@ -69,7 +69,7 @@ type problemView struct {
 func (a *App) tellJSON(w problem.Words, err error, exitCode int) {
 	var all []problemView
 	if exitCode == exit.TimedOut || exitCode == exit.Interrupted {
-		why, remedy := a.howToResume(exitCode)
+		why, remedy := a.howToResume(err, exitCode)
 		all = append(all, problemView{problem.Code(err), why, remedy})
 	}
 	problems := reported(w, err, exitCode)
