@@ -179,6 +179,16 @@ func TestFleetFilesAndTheAzureClientNeedAzure(t *testing.T) {
 	})
 }
 
+func TestDisconnectWithoutAzureNamesUnregister(t *testing.T) {
+	t.Parallel()
+	asApprover(t, simulator.EndpointStateActive, func(a approver) {
+		const want = "or delete only the registration with Endpoint.Unregister"
+		if err := a.ClientWithoutAzure.Disconnect(a.t.Context(), a.Spec, nil); err == nil || !strings.HasSuffix(err.Error(), want) {
+			a.t.Errorf("got %v, want the remedy %q", err, want)
+		}
+	})
+}
+
 func TestStatesWithoutAzure(t *testing.T) {
 	t.Parallel()
 	for fixture, want := range map[simulator.EndpointState]struct {

@@ -17,10 +17,13 @@ const (
 
 // NeedsAzure returns the error of an operation that a client without Azure does not support.
 func NeedsAzure(op string) error {
-	return &failure.Error{
-		Op: op, Found: "the operation requires Azure, but the client has only a TiDB Cloud API key",
-		Remedy: "create the client with an Azure credential", Err: failure.ErrInvalidArgument,
+	remedy := failure.Advice("create the client with an Azure credential")
+	if op == OpDisconnect {
+		remedy += ", or delete only the registration[ with {Endpoint.Unregister}]"
 	}
+	return failure.Advise(&failure.Error{
+		Op: op, Found: "the operation requires Azure, but the client has only a TiDB Cloud API key", Err: failure.ErrInvalidArgument,
+	}, remedy)
 }
 
 // AddressRequired returns the error for an endpoint that is not accepted yet, and whose IP address is unknown.
