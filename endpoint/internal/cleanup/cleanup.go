@@ -90,8 +90,12 @@ func remove(ctx context.Context, c *runner.Client, batch []*target, hosts *audit
 
 // result reports an endpoint that fails the ownership check or a check of this package as skipped.
 func (t *target) result(did effects.Endpoint, err error) Result {
-	if err == nil {
+	switch {
+	case err == nil:
 		err = t.hostError()
+	case errors.Is(err, failure.ErrMismatch) && t.Marks(failure.OriginAzure):
+		// A host name never protects a private endpoint, so another check has failed. The endpoint may work now.
+		return Result{Effects: did, Skipped: errs.Found(err)}
 	}
 	if errors.Is(err, failure.ErrMismatch) {
 		return Result{Effects: did, Skipped: errs.Found(err), HostNameUse: t.HostNameUse}

@@ -141,9 +141,10 @@ name, and then run the command in the warning, which has --host-names-unused.`,
 			}
 			audit, err := s.Client.Audit(ctx, scope, &endpoint.AuditOptions{Interval: interval})
 			if err == nil && deletion.on && deletion.mayBeHalfDeleted(audit) {
-				var later *endpoint.Audit
-				later, err = auditLater(ctx, s, scope, interval)
-				audit = cmp.Or(later, audit) // without a later audit, the context has ended and nothing is deleted
+				first := audit
+				if audit, err = auditLater(ctx, s, scope, interval); err != nil && pipeline.Ended(ctx) != nil {
+					audit = first // it has read the whole scope, and nothing is deleted after a timeout
+				}
 			}
 			if audit == nil || err != nil && errors.Is(ctx.Err(), context.Canceled) {
 				return nil, err

@@ -38,7 +38,7 @@ func hostWarnings(plan deletionReport) (warnings []string) {
 	for _, result := range plan.results {
 		f := result.Finding
 		if plan.hostsUnused && plan.label(result) == resultPlanned && f.Connection.Host != "" {
-			use := cmp.Or(f.HostNameUse, "points to no live endpoint that the audit has found")
+			use := cmp.Or(f.HostNameUse, "reaches no endpoint that this audit has found, but may reach one in a subscription that it has not read")
 			warnings = append(warnings, f.EndpointID+": the deletion includes the host name "+f.Connection.Host+", which "+use)
 		}
 	}
