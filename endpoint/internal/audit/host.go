@@ -65,7 +65,7 @@ func (a addresses) useOf(registration model.Connection) hostUse {
 	}
 	switch {
 	case len(users) > 0:
-		return hostUse{hostReachesCluster, a.describeUsers(users)}
+		return hostUse{hostReachesCluster, a.describeUsers(users, registration.NodeGroup.Cluster)}
 	case !a.complete:
 		return hostUse{reason: endpointsUnknown}
 	case len(unread) > 0:
@@ -75,9 +75,14 @@ func (a addresses) useOf(registration model.Connection) hostUse {
 }
 
 // describeUsers names one of the endpoints that have an IP address, with the virtual network from which a host
-// name reaches it, and counts the others.
-func (a addresses) describeUsers(keys []string) string {
-	first := a.endpoints[slices.Min(keys)].azure
+// name reaches it, and counts the others. It prefers an endpoint of the host name's own cluster, because an
+// application most likely depends on that one.
+func (a addresses) describeUsers(keys []string, cluster string) string {
+	slices.Sort(keys)
+	own := slices.IndexFunc(keys, func(key string) bool {
+		return slices.ContainsFunc(a.endpoints[key].listed, func(l model.Connection) bool { return l.NodeGroup.Cluster == cluster })
+	})
+	first := a.endpoints[keys[max(own, 0)]].azure
 	text := first.ID.Name
 	if network := first.SubnetID.VirtualNetworkName; network != "" {
 		text += " in the virtual network " + network

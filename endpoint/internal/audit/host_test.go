@@ -34,6 +34,8 @@ func TestHostUse(t *testing.T) {
 	failed.azure.ProvisioningState = privatelink.ProvisioningStateFailed
 	atUnknownService := listed(shown("next", address, vendor, approved), model.StatusActive, elsewhere)
 	atUnknownService.listed[0].NodeGroup.ID = "unknown"
+	ofProd := listed(shown("prod", address, cluster, approved), model.StatusActive, address)
+	ofProd.listed[0].NodeGroup.Cluster = "1001"
 	live, own := shown("next", address, cluster, approved), shown("Old", address, cluster, rejected)
 	unused, reaches, unknown := hostUse{}, hostUse{hostReachesCluster, "next"}, hostUse{addressUnknown, "next"}
 
@@ -66,6 +68,11 @@ func TestHostUse(t *testing.T) {
 		"a list failed":                 {edit: func(a *addresses, _ *model.Connection) { a.complete = false }, want: hostUse{reason: endpointsUnknown}},
 		"registered without an address": {edit: func(_ *addresses, c *model.Connection) { c.PrivateIPAddress = "" }, want: hostUse{reason: hostWithoutAddress}},
 		"no host name":                  {endpoints: []candidate{live}, edit: func(_ *addresses, c *model.Connection) { c.Host = "" }, want: unused},
+		"own cluster comes first": {
+			endpoints: []candidate{listed(live, model.StatusActive, address), ofProd},
+			edit:      func(_ *addresses, c *model.Connection) { c.NodeGroup.Cluster = "1001" },
+			want:      hostUse{hostReachesCluster, "prod (and of 1 more)"},
+		},
 		"no service is known": {
 			endpoints: []candidate{shown("next", address, vendor, approved)}, edit: func(a *addresses, _ *model.Connection) { clear(a.services) }, want: reaches,
 		},
