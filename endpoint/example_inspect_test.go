@@ -34,7 +34,7 @@ func ExampleClient_Inspect() {
 	// true false
 	// Both control planes report ready: yes
 	// This machine reaches the endpoint: no
-	//   Failed  Reachable  10.0.0.4:4000 does not respond; run this check on a machine in the endpoint's virtual network or in a peered or connected network; then check the routes and the network security groups of both subnets, and make sure that the cluster is not paused
+	//   Failed  Reachable  10.0.0.4:4000 does not respond; run this check on a machine in the endpoint's virtual network (vnet) or in a peered or connected network; then check the routes and the network security groups of both subnets, and make sure that the cluster is not paused
 	//   Passed: Cluster, Service, Provisioned, Target, Region, Spec, PrivateIPAddress, Connection, Elsewhere, Active, HostName
 }
 
