@@ -126,7 +126,8 @@ func listedAs(ctx context.Context, s *session.Session, n locate.Names, group end
 		if s.NoAzure {
 			next = "ask the endpoint's owner for its resource ID, and whether it is still being created or was rejected"
 		}
-		return id, &locate.UnnamedError{Err: problem.Usagef("the cluster has no endpoint named %q in TiDB Cloud; %s", text, next), Missing: missing}
+		return id, &locate.UnnamedError{Err: problem.Usagef(
+			"cluster %s has no endpoint named %q in TiDB Cloud; check the name and --cluster; %s", group.Cluster, text, next), Missing: missing}
 	case 1:
 		return privatelink.ParsePrivateEndpointID(found[0])
 	}
