@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
@@ -95,6 +96,9 @@ func remedyForReply(op call, resp *http.Response, code int) failure.Advice {
 		wait := "a minute"
 		if seconds, err := strconv.Atoi(resp.Header.Get(headerRateReset)); err == nil && seconds > 0 && seconds <= maxReset {
 			wait = fmt.Sprintf("%ds", seconds)
+		}
+		if pause := pipeline.RequestedPause(resp); pause > time.Minute { // longer than any reset of the rate limit
+			wait = pause.String()
 		}
 		return "wait " + failure.Text(wait) + " before you send another request with this API key"
 	case ErrInvalidArgument:

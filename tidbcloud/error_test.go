@@ -117,6 +117,17 @@ func TestErrorText(t *testing.T) {
 	}
 }
 
+func TestRemedyStatesALongPause(t *testing.T) {
+	t.Parallel()
+	service := replies(reply{Status: 429, Body: `{"code":49900007,"message":"limit of 100 times"}`,
+		Header: map[string]string{"Retry-After": "900", "X-Ratelimit-Reset": "17"}})
+	_, err := newClient(t, service).GetPrivateLinkService(t.Context(), "1", "2", nil)
+	const want = "; wait 15m0s before you send another request with this API key"
+	if err == nil || !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("error = %v\nwant the suffix %s", err, want)
+	}
+}
+
 // TestSenselessSuccess checks that a 200 without a resource is an error.
 func TestSenselessSuccess(t *testing.T) {
 	t.Parallel()
