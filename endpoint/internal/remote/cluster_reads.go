@@ -22,7 +22,7 @@ const (
 )
 
 // clusterReads shares reads of clusters within a burst of refreshes. An endpoint that is refreshed a second
-// time always causes a new read, because its caller may have changed the cluster in between.
+// time starts another burst, because its caller may have changed the cluster in between.
 type clusterReads struct {
 	count atomic.Int64 // numbers all reads of clusters in the order in which they begin
 
@@ -36,6 +36,7 @@ type clusterReads struct {
 type burst struct {
 	endpoints map[string]bool // by ID in lower case
 	latest    *clusterRead
+	repeated  bool // a failed read has been replaced
 }
 
 type clusterRead struct {
@@ -43,6 +44,16 @@ type clusterRead struct {
 	done    chan struct{} // closed when the other fields are set
 	cluster tidbcloud.Cluster
 	err     error
+}
+
+// failed reports whether the read has ended with an error.
+func (r *clusterRead) failed() bool {
+	select {
+	case <-r.done:
+		return r.err != nil
+	default:
+		return false
+	}
 }
 
 // join returns the read for one refresh of an endpoint. If it is new, the caller must complete it.
@@ -59,7 +70,11 @@ func (r *clusterReads) join(cluster string, id privatelink.PrivateEndpointID, pe
 		r.bursts[cluster] = b
 	}
 	b.endpoints[key] = true
-	if isNew = b.latest == nil || r.refreshes <= unsharedReads; isNew {
+	isNew = b.latest == nil || r.refreshes <= unsharedReads
+	if !isNew && !b.repeated && b.latest.failed() {
+		isNew, b.repeated = true, true // only once, or an outage would double the requests
+	}
+	if isNew {
 		b.latest = &clusterRead{number: r.count.Add(1), done: make(chan struct{}), err: failure.ErrNotShown} // unless it is completed
 	}
 	return b.latest, isNew

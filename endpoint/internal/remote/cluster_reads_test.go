@@ -142,3 +142,23 @@ func TestRefreshFailsOnlyIfTheClusterReadProvesAProblem(t *testing.T) {
 		})
 	}
 }
+
+func TestOneFailedReadDoesNotSpoilABurst(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusServiceUnavailable, http.StatusForbidden} {
+		synctest.Test(t, func(t *testing.T) {
+			clouds, handles := monitored(t, 10)
+			for _, ep := range handles {
+				fixture.Check(t, ep.Refresh(t.Context(), nil))
+			}
+			pauseCluster(t, clouds)
+			fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "clusters/*", Status: status}))
+			_ = handles[0].Refresh(t.Context(), nil) // gets the fault
+			for _, ep := range handles[1:] {
+				if err := ep.Refresh(t.Context(), nil); err != nil || !paused(ep) {
+					t.Errorf("after one %d: got %v, %v, want Paused", status, ep, err)
+				}
+			}
+		})
+	}
+}
