@@ -35,6 +35,18 @@ func Interrupted(ctx context.Context, err error) error {
 	return err
 }
 
+// WithSkippedPause returns err, the final error of a call. If the call has timed out during a pause that an
+// [Optional] read had no time for, the result also matches that throttling. The code stays the same.
+func WithSkippedPause(ctx context.Context, err error) error {
+	if failure.CodeOf(err) != failure.CodeTimeout || errors.Is(err, failure.ErrTemporary) {
+		return err
+	}
+	if throttled := CallOf(ctx).history.delays.skippedPause(); throttled != nil {
+		return failure.AlsoMatching(err, throttled)
+	}
+	return err
+}
+
 // Ended is like ctx.Err, but it also returns [context.DeadlineExceeded] as soon as a request of the call has
 // given up on a pause that ends after the deadline. Such a call has timed out, although it did not wait for the
 // deadline. Use Ended to report how a call has ended, and ctx.Err to decide whether requests can still be sent.
@@ -66,6 +78,9 @@ type delays struct {
 	missed time.Time
 	// failed is the last transient failure, until its host responds normally again.
 	failed transientFailure
+	// skipped is the last 429 response whose pause an optional read had no time for.
+	skipped      error
+	skippedUntil time.Time
 }
 
 type transientFailure struct {
@@ -106,6 +121,28 @@ func (d *delays) lastFailure() transientFailure {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.failed
+}
+
+func (d *delays) skipPause(throttled error, pause time.Duration) {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.skipped, d.skippedUntil = failure.Mark(failure.CodeRateLimited, throttled), time.Now().Add(pause)
+}
+
+// skippedPause returns the error of a skipped pause that has not ended yet, or nil.
+func (d *delays) skippedPause() error {
+	if d == nil {
+		return nil
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if time.Now().Before(d.skippedUntil) {
+		return d.skipped
+	}
+	return nil
 }
 
 func (d *delays) miss(deadline time.Time) {

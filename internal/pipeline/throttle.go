@@ -86,6 +86,9 @@ func (p ThrottlePolicy) Do(req *policy.Request) (*http.Response, error) {
 			if p.allowsPause(resp) {
 				err = timeOut(ctx, err)
 			}
+			if call.optional {
+				call.history.delays.skipPause(p.NewError(resp), RetryAfter(resp))
+			}
 			return resp, tally.Refused(p.NewError(resp), err)
 		}
 		report(req, resp)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -61,7 +62,9 @@ func (r dryRun) warnings(ctx context.Context, plan Plan) (warnings []string) {
 	}
 	// The obstacles are only a hint, so a failure to read them is ignored.
 	obstacles, _ := remote.Cached(reads, obstaclesKey(remote.GroupOf(r.Spec().EndpointID)), func() ([]privatelink.Obstacle, error) {
-		obstacles, _ := r.client.Azure.ListObstacles(ctx, r.Spec().EndpointID, nil) //nolint:staticcheck // deprecated for all but this package
+		optional, cancel := pipeline.Optional(ctx)
+		defer cancel()
+		obstacles, _ := r.client.Azure.ListObstacles(optional, r.Spec().EndpointID, nil) //nolint:staticcheck // deprecated for all but this package
 		return obstacles, ctx.Err()
 	})
 	for _, o := range obstacles {

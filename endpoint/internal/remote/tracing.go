@@ -37,7 +37,7 @@ func (c *Client) StartSpan(ctx context.Context, name string) (context.Context, f
 	ctx = c.WatchPauses(ctx)
 	return pipeline.With(ctx, pipeline.Call{ExpectsMissing: true}), func(err *error) {
 		if !failure.Malformed(*err) {
-			*err = pipeline.Interrupted(ctx, *err)
+			*err = pipeline.WithSkippedPause(ctx, pipeline.Interrupted(ctx, *err))
 		}
 		if *err != nil {
 			span.SetAttributes(tracing.Attribute{Key: "error.type", Value: string(failure.CodeOf(*err))})

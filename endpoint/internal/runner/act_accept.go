@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -18,7 +19,9 @@ func (r *Run) accept(ctx context.Context) error {
 	if err := r.client.register(ctx, r.endpoint, cmp.Or(r.endpoint.Snapshot().PrivateIPAddress, r.goal.Address())); err != nil {
 		// The cluster may have been paused since the run found it. If that cannot be read, the
 		// rejection is reported as it is.
-		_ = r.service.RefreshCluster(ctx)
+		optional, cancel := pipeline.Optional(ctx)
+		defer cancel()
+		_ = r.service.RefreshCluster(optional)
 		return r.endpoint.ExplainRejection(err)
 	}
 	e := r.endpoint.Snapshot()

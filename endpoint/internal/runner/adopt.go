@@ -8,7 +8,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // finishCreation is [Run.finish] for CreateEndpoint. Confirming an endpoint that a hurried call would return is
@@ -19,28 +18,27 @@ func (r *Run) finishCreation(ctx context.Context) error {
 	}
 	limited, cancel := pipeline.Share(ctx, 2)
 	defer cancel()
-	for confirming := r.adoptable(); confirming && r.state.Action != model.ActionNone; confirming = r.adoptable() || r.inconclusive() {
+	for confirming := r.notFound == nil && r.adoptable(); confirming && r.state.Action != model.ActionNone; {
 		err := r.advance(limited)
+		confirming = r.adoptable() // even a failed step may have read another endpoint
 		switch {
-		case err != nil && ctx.Err() != nil:
-			return r.explain(ctx, err)
-		case err != nil:
+		case err == nil:
+		case confirming && ctx.Err() == nil:
 			r.endpoint.Identify(false)
 			return nil
+		case ctx.Err() != nil, pipeline.Ended(limited) == nil:
+			return r.explain(ctx, err)
 		}
 	}
 	return r.proceed(ctx)
 }
 
-// adoptable reports whether a hurried CreateEndpoint would return the endpoint at once.
+// adoptable reports whether a hurried CreateEndpoint would return the endpoint that was last read.
 func (r *Run) adoptable() bool {
 	now := r.Situation()
+	if !errors.Is(now.NotFound, failure.ErrNotFound) {
+		now.NotFound = nil // a proxy's response contradicts nothing
+	}
 	action, err := decide.CreatingInHurry().Decide(r.spec, now)
 	return action == model.ActionNone && err == nil && !now.Retired()
-}
-
-// inconclusive reports whether the last read got no usable response, and does not contradict earlier reads of Azure.
-func (r *Run) inconclusive() bool {
-	fromProxy := r.notFound != nil && !errors.Is(r.notFound, failure.ErrNotFound)
-	return (fromProxy || r.state.ReadFailed()) && r.endpoint.Snapshot().ProvisioningState == privatelink.ProvisioningStateSucceeded
 }

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"net/http"
 	"path"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -42,18 +44,40 @@ func blockingCreators() map[string]func(context.Context, *fixture.Clouds) error 
 	return map[string]func(context.Context, *fixture.Clouds) error{"CreateEndpoint": createEndpoint, "Connect": fixture.Connectors()["Connect"]}
 }
 
+// hiddenNetwork returns clouds whose spec has a subnet that exists, but that reads do not show yet.
+func hiddenNetwork(t *testing.T) *fixture.Clouds {
+	t.Helper()
+	w := fixture.New(t, fixture.Options{Lag: simulator.ReadLag{Azure: 100 * time.Second, Steady: true}})
+	w.Spec.SubnetID.VirtualNetworkName, w.Spec.SubnetID.Name = "fresh", "db"
+	w.PutInAzure(t, path.Dir(path.Dir(w.Spec.SubnetID.String())), `{"location":"eastus2","properties":{
+		"addressSpace":{"addressPrefixes":["10.9.0.0/16"]},"subnets":[{"name":"db","properties":{"addressPrefix":"10.9.0.0/24"}}]}}`)
+	if _, err := w.Azure.GetSubnet(t.Context(), w.Spec.SubnetID, nil); !errors.Is(err, endpoint.ErrNotFound) {
+		t.Fatalf("got %v, want the subnet to be hidden", err)
+	}
+	return w
+}
+
 func TestCreationInANetworkThatReadsStillHide(t *testing.T) {
 	t.Parallel()
 	for name, call := range blockingCreators() {
-		inBubble(t, name, func(t *testing.T) {
-			w := fixture.New(t, fixture.Options{Lag: simulator.ReadLag{Azure: 100 * time.Second, Steady: true}})
-			w.Spec.SubnetID.VirtualNetworkName, w.Spec.SubnetID.Name = "fresh", "db"
-			w.PutInAzure(t, path.Dir(path.Dir(w.Spec.SubnetID.String())), `{"location":"eastus2","properties":{
-				"addressSpace":{"addressPrefixes":["10.9.0.0/16"]},"subnets":[{"name":"db","properties":{"addressPrefix":"10.9.0.0/24"}}]}}`)
-			if _, err := w.Azure.GetSubnet(t.Context(), w.Spec.SubnetID, nil); !errors.Is(err, endpoint.ErrNotFound) {
-				t.Fatalf("got %v, want the subnet to be hidden", err)
+		inBubble(t, name, func(t *testing.T) { fixture.Check(t, call(t.Context(), hiddenNetwork(t))) })
+		for response, fault := range map[string]simulator.Fault{
+			"unavailable": {Status: http.StatusServiceUnavailable},
+			"throttled":   {Status: http.StatusTooManyRequests, RetryAfter: time.Second},
+			"lost":        {Kind: simulator.FaultKindLoseReply},
+		} {
+			inBubble(t, name+" "+response, func(t *testing.T) {
+				w := hiddenNetwork(t)
+				inject(t, w, fault, http.MethodPut, "")
+				fixture.Check(t, call(t.Context(), w))
+			})
+		}
+		inBubble(t, name+" always lost", func(t *testing.T) {
+			w := hiddenNetwork(t)
+			inject(t, w, simulator.Fault{Kind: simulator.FaultKindLoseReply, Times: -1}, http.MethodPut, "")
+			if err := call(t.Context(), w); !errors.Is(err, endpoint.ErrNotFound) || !strings.Contains(err.Error(), "the private endpoint may exist") {
+				t.Errorf("got %v, want NotFound with what may remain", err)
 			}
-			fixture.Check(t, call(t.Context(), w))
 		})
 	}
 }
@@ -199,6 +223,77 @@ func TestVerifyNeedsNoListOfOtherClusters(t *testing.T) {
 			fixture.Check(t, err)
 			if rest := fixture.NotPassed(report); len(rest) != 1 || rest[endpoint.CheckNameElsewhere] != endpoint.OutcomeSkipped {
 				t.Errorf("got %v, want only Elsewhere to be skipped", rest)
+			}
+		})
+	}
+}
+
+func TestCreateEndpointReturnsNoSuccessorDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	inBubble(t, "another network", func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{Durations: simulator.NoDurations()})
+		fixture.Damages()["rejected"].Apply(t, w)
+		w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "other", Location: "eastus2"})
+		service, successor := w.Service(t), (&fixture.Site{Clouds: w}).Parameters(t)
+		successor.SubnetID.VirtualNetworkName = "other"
+		ctx, done := endingIn(t, 10*time.Minute), make(chan error, 1)
+		go func() {
+			_, err := service.CreateEndpoint(ctx, w.Spec, nil)
+			done <- err
+		}()
+		synctest.Wait()
+		inject(t, w, unusableResponses()["unavailable"], http.MethodGet, "privateLinkService")
+		w.DeleteInAzure(t, false)
+		_, err := w.Azure.BeginCreatePrivateEndpoint(ctx, w.Spec.EndpointID, successor, nil)
+		fixture.Check(t, err)
+		if err := <-done; endpoint.CodeOf(err) != endpoint.CodeUnavailable {
+			t.Errorf("got %v, want the outage", err)
+		}
+	})
+}
+
+func TestHintsDoNotUseUpTheDeadline(t *testing.T) {
+	t.Parallel()
+	for response, fault := range unusableResponses() {
+		inBubble(t, "Accept "+response, func(t *testing.T) {
+			w := fixture.New(t, fixture.Options{})
+			ep := w.Create(t)
+			inject(t, w, simulator.Fault{Status: http.StatusBadRequest}, http.MethodPost, "")
+			inject(t, w, fault, http.MethodGet, "clusters/*")
+			fixture.Check(t, ep.Accept(endingIn(t, time.Minute), nil))
+		})
+		inBubble(t, "Plan "+response, func(t *testing.T) {
+			w := fixture.New(t, fixture.Options{})
+			inject(t, w, fault, http.MethodGet, "locks")
+			start := time.Now()
+			_, err := w.Client.Plan(endingIn(t, 20*time.Second), w.Spec, nil)
+			if took := time.Since(start); err != nil || took > 5*time.Second {
+				t.Errorf("got %v after %v, want a plan within a quarter of the deadline", err, took)
+			}
+		})
+	}
+}
+
+func TestTimeoutMatchesThePauseOfAnOptionalRead(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		subnet    string
+		pause     time.Duration
+		code      endpoint.Code
+		throttled bool
+	}{
+		"during the pause": {"default", 5 * time.Minute, endpoint.CodeTimeout, true},
+		"after the pause":  {"default", 30 * time.Second, endpoint.CodeTimeout, false},
+		"permanent error":  {"typo", 5 * time.Minute, endpoint.CodeNotFound, false},
+	} {
+		inBubble(t, name, func(t *testing.T) {
+			w := fixture.New(t, fixture.Options{})
+			w.Spec.SubnetID.Name = test.subnet
+			inject(t, w, simulator.Fault{Status: http.StatusTooManyRequests, RetryAfter: test.pause}, http.MethodGet, "virtualNetworks/*")
+			_, err := w.Client.Connect(endingIn(t, time.Minute), w.Spec, nil)
+			limited, temporary := errors.Is(err, endpoint.ErrRateLimited), errors.Is(err, endpoint.ErrTemporary)
+			if endpoint.CodeOf(err) != test.code || limited != test.throttled || temporary != test.throttled {
+				t.Errorf("got %v, want %s, and throttled to be %v", err, test.code, test.throttled)
 			}
 		})
 	}

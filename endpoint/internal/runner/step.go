@@ -55,7 +55,7 @@ func (r *Run) explain(ctx context.Context, err error) error {
 	} else {
 		err = errs.AsError(r.state.Action.String(), r.Resource(), err)
 	}
-	return r.Interrupted(ctx, r.WithLeftovers(err))
+	return r.Interrupted(ctx, r.WithLeftovers(r.withUnansweredCreation(err)))
 }
 
 // Step reads or makes one change, and decides what comes next.

@@ -12,10 +12,11 @@ import (
 )
 
 // unseenSubnet is what a run knows about a subnet that its preflight has not seen. Reads can hide a new network
-// in which Azure would create the endpoint, so one creation request decides.
+// in which Azure would create the endpoint, so a creation request decides.
 type unseenSubnet struct {
 	missing    error // the result of the last read, while Azure has yet to decide
 	unanswered bool  // the last read got no usable response
+	retried    bool  // a transient failure has kept Azure from deciding
 	decided    bool  // a creation has failed, so the reads count
 }
 
@@ -62,7 +63,29 @@ func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 	if missing == nil {
 		return r.createRefused(ctx, err)
 	}
+	if r.retriesDecision(err) {
+		r.subnet.retried = true
+		return r.createRefused(ctx, err)
+	}
 	r.subnet, r.notFound = unseenSubnet{decided: true}, missing // the run confirms it like any missing resource
 	r.state.AllowRetry(model.ActionCreateEndpoint)
 	return nil
+}
+
+// retriesDecision reports whether a failed creation in a subnet that seems to be missing is sent again. A typo must be
+// reported within seconds, so that happens once, unless Azure is busy with what an unanswered request may have started.
+func (r *Run) retriesDecision(err error) bool {
+	if r.subnet.retried {
+		return r.created && errs.Busy(err)
+	}
+	return errors.Is(err, failure.ErrTemporary) && !pipeline.OutOfTime(err)
+}
+
+// withUnansweredCreation adds to the error for a missing subnet that a creation in it may have succeeded.
+func (r *Run) withUnansweredCreation(err error) error {
+	mayExist := r.subnet.decided && r.created
+	if !mayExist || r.notFound == nil {
+		return err
+	}
+	return errs.WithNote(err, "a creation request got no usable response, so if the subnet is new, the private endpoint may exist")
 }

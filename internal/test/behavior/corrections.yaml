@@ -19,5 +19,9 @@
 - reason: A throttled optional read stopped the creation. The call now continues until its deadline, which ends before the activation.
   cases:
     - 'Go, network throttled: Connect (no endpoint)'
+  changes: ['time: 0s -> *', 'requests: 5 -> *']
+
+- reason: A throttled optional read stopped CreateEndpoint. It now succeeds, and a later step times out without having been throttled.
+  cases:
     - 'Go, network throttled: four steps (no endpoint)'
   changes: ['lost: ErrRateLimited', 'lost: ErrTemporary', 'lost: azcore.ResponseError', 'time: 0s -> *', 'requests: 5 -> *']
