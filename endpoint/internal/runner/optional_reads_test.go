@@ -65,6 +65,7 @@ func TestCreationInANetworkThatReadsStillHide(t *testing.T) {
 			"unavailable": {Status: http.StatusServiceUnavailable},
 			"throttled":   {Status: http.StatusTooManyRequests, RetryAfter: time.Second},
 			"lost":        {Kind: simulator.FaultKindLoseReply},
+			"busy":        {Status: http.StatusTooManyRequests, Code: "ReferencedResourceNotProvisioned", For: 20 * time.Second},
 		} {
 			inBubble(t, name+" "+response, func(t *testing.T) {
 				w := hiddenNetwork(t)

@@ -73,10 +73,10 @@ func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 }
 
 // retriesDecision reports whether a failed creation in a subnet that seems to be missing is sent again. A typo must be
-// reported within seconds, so that happens once, unless Azure is busy with what an unanswered request may have started.
+// reported within seconds, so that happens once, unless Azure is busy, as with a network that it is still provisioning.
 func (r *Run) retriesDecision(err error) bool {
 	if r.subnet.retried {
-		return r.created && errs.Busy(err)
+		return errs.Busy(err)
 	}
 	return errors.Is(err, failure.ErrTemporary) && !pipeline.OutOfTime(err)
 }
