@@ -5,9 +5,11 @@ import (
 	"errors"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // finishCreation is [Run.finish] for CreateEndpoint. Confirming an endpoint that a hurried call would return is
@@ -18,9 +20,9 @@ func (r *Run) finishCreation(ctx context.Context) error {
 	}
 	limited, cancel := pipeline.Share(ctx, 2)
 	defer cancel()
-	for confirming := r.notFound == nil && r.adoptable(); confirming && r.state.Action != model.ActionNone; {
+	for confirming := r.adoptable(); confirming && r.state.Action != model.ActionNone; {
 		err := r.advance(limited)
-		confirming = r.adoptable() // even a failed step may have read another endpoint
+		confirming = r.adoptable() || r.inconclusive(err)
 		switch {
 		case err == nil:
 		case confirming && ctx.Err() == nil:
@@ -33,12 +35,19 @@ func (r *Run) finishCreation(ctx context.Context) error {
 	return r.proceed(ctx)
 }
 
-// adoptable reports whether a hurried CreateEndpoint would return the endpoint that was last read.
+// adoptable reports whether a hurried CreateEndpoint would return the endpoint at once.
 func (r *Run) adoptable() bool {
 	now := r.Situation()
-	if !errors.Is(now.NotFound, failure.ErrNotFound) {
-		now.NotFound = nil // a proxy's response contradicts nothing
-	}
 	action, err := decide.CreatingInHurry().Decide(r.spec, now)
 	return action == model.ActionNone && err == nil && !now.Retired()
+}
+
+// inconclusive reports whether the last step, which has returned err, got no usable response and does not
+// contradict earlier reads of Azure. Even a step that fails may have read somebody else's endpoint.
+func (r *Run) inconclusive(err error) bool {
+	now := r.Situation()
+	fromProxy := r.notFound != nil && !errors.Is(r.notFound, failure.ErrNotFound)
+	unanswered := fromProxy || r.state.ReadFailed() || errs.RequestFailed(err)
+	provisioned := now.Endpoint.ProvisioningState == privatelink.ProvisioningStateSucceeded
+	return unanswered && provisioned && now.Verdict(r.spec).Mismatch(errs.OpCreate, now.Endpoint.ID) == nil
 }
