@@ -69,7 +69,7 @@ func remove(ctx context.Context, c *runner.Client, batch []*target, hosts *audit
 	removals := make([]fleet.Removal, len(batch))
 	for i, t := range batch {
 		checkHost := func(ctx context.Context) error { return t.checkHost(ctx, hosts) }
-		removals[i] = fleet.Removal{Spec: t.spec, Goal: t.goal(), Precondition: checkHost}
+		removals[i] = fleet.Removal{Spec: t.spec, Goal: Goal(t.Finding), Precondition: checkHost}
 	}
 	var onlyInAzure []*target
 	for i, err := range fleet.RemoveAll(ctx, c, removals) {

@@ -75,11 +75,6 @@ func (t *target) connectsToTiDBCloud() bool {
 	return t.clusterKnown() || !strings.EqualFold(service.SubscriptionID, t.spec.EndpointID.SubscriptionID)
 }
 
-func (t *target) connectsByAlias() bool {
-	_, err := privatelink.ParseAlias(t.ServiceID)
-	return err == nil
-}
-
 // checkHost returns an error if the registration's host name may be in use.
 func (t *target) checkHost(ctx context.Context, hosts *audit.HostCheck) error {
 	if t.hostUnused {
@@ -101,8 +96,11 @@ func (t *target) hostError() error {
 	return t.skip("its host name " + t.lateUse)
 }
 
-func (t *target) goal() decide.Goal {
-	marks := decide.Marks{Azure: t.Marks(failure.OriginAzure), TiDBCloud: t.Marks(failure.OriginTiDBCloud), Alias: t.connectsByAlias()}
+// Goal returns the goal of deleting what a finding marks, as long as nothing has changed.
+func Goal(f audit.Finding) decide.Goal {
+	t := &target{Finding: f}
+	_, err := privatelink.ParseAlias(t.ServiceID)
+	marks := decide.Marks{Azure: t.Marks(failure.OriginAzure), TiDBCloud: t.Marks(failure.OriginTiDBCloud), Alias: err == nil}
 	return decide.DeletingFinding(marks).Guarded(t.requireUnchanged)
 }
 

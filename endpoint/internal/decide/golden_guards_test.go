@@ -3,14 +3,18 @@ package decide_test
 import (
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/audit"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/cleanup"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/owner"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 func TestDecisions(t *testing.T) {
 	t.Parallel()
-	decide.CheckDecisions(t, handleColumns(), memberColumns())
+	decide.CheckDecisions(t, handleColumns(), memberColumns(), findingColumns())
 }
 
 // handleColumns returns the goals of an Endpoint that has read a working endpoint, or only its registration.
@@ -53,5 +57,27 @@ func memberColumns() []decide.Column {
 		column("Connect, canceled too late", decide.EarlierWork{RemovalCanceled: true, CanceledTooLate: true}),
 		column("Connect, moved", decide.EarlierWork{RegisteredElsewhere: true}),
 		{Name: "Disconnect, has seen another registration", Goal: disconnecting.Guarded(spare), Unguarded: &disconnecting},
+	}
+}
+
+// findingColumns returns the goals of findings that mark one cloud or both.
+func findingColumns() []decide.Column {
+	spec, now := decide.Working()
+	e := now.Endpoint
+	gone := audit.Finding{EndpointID: e.ID.String(), NodeGroup: spec.NodeGroup, Connection: e.Connection}
+	dead := gone
+	dead.SubnetID, dead.ServiceID, dead.NetworkInterfaceID = e.SubnetID, e.ServiceID, e.NetworkInterfaceID
+	unaccepted := dead
+	dead.ConnectionStatus = privatelink.ConnectionStatusRejected
+	unaccepted.ConnectionStatus, unaccepted.Connection = privatelink.ConnectionStatusPending, model.Connection{}
+	column := func(name string, f audit.Finding, safe ...failure.Origin) decide.Column {
+		f.SafeToDelete = safe
+		unguarded := decide.DeletingFinding(decide.Marks{Azure: f.Marks(failure.OriginAzure), TiDBCloud: f.Marks(failure.OriginTiDBCloud)})
+		return decide.Column{Name: name, Goal: cleanup.Goal(f), Unguarded: &unguarded}
+	}
+	return []decide.Column{
+		column("no endpoint, ACTIVE", gone, failure.OriginTiDBCloud),
+		column("Pending, not registered", unaccepted, failure.OriginAzure),
+		column("Rejected, ACTIVE", dead, failure.OriginAzure, failure.OriginTiDBCloud),
 	}
 }

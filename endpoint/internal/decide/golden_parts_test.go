@@ -109,14 +109,21 @@ func goalParts() []part {
 }
 
 // guardParts contains the goals that other packages restrict.
-func guardParts(handles, members []Column) []part {
-	const key = ` ("=" means that the guard keeps the decision; rows that it keeps entirely are omitted)`
+func guardParts(handles, members, findings []Column) []part {
+	const key = ` ("=" means that the guard keeps the decision; the first table omits rows that it keeps entirely)`
 	return []part{{
 		title: "Guards of an Endpoint" + key, rows: combinations(), base: recorded("3"), columns: handles,
 		sections: []section{nothingBegun, anotherRegistration, anotherSubnet},
 	}, {
 		title: "Guards of a fleet's member" + key, rows: combinations(), base: all(), columns: members,
 		sections: []section{nothingBegun},
+	}, {
+		title: "Guard of an audit's finding, by what the audit saw" + key, rows: combinations(), base: all(), columns: findings,
+		sections: []section{nothingBegun, {"the private endpoint has been re-created", func(_ *model.Spec, s *Situation) {
+			if s.inAzure() {
+				s.Endpoint.NetworkInterfaceID = "/any/later.nic"
+			}
+		}}},
 	}}
 }
 
@@ -161,21 +168,9 @@ func TestGoalsChangeOnlyTheirScope(t *testing.T) {
 				if action.Changes() && !slices.Contains(clouds[column.Goal.scope], action.Info().Cloud) {
 					t.Errorf("%s decides on %s for %q", column.Name, string(action), shown)
 				}
-			}
-		}
-	}
-}
-
-func TestNoGoalMistakesASkippedReadForAMissingEndpoint(t *testing.T) {
-	t.Parallel()
-	for _, p := range goalParts() {
-		for _, column := range p.columns {
-			for _, shown := range p.rows {
-				spec, now := given(replaceable)
-				shown.apply(&now.Endpoint)
 				byKey(&spec, &now)
-				if action, _ := column.Goal.Decide(spec, now); action.Changes() && !column.Goal.SkipsAzure() {
-					t.Errorf("%s decides on %s for %q", column.Name, string(action), shown.status)
+				if action, _ = column.Goal.Decide(spec, now); action.Changes() && !column.Goal.SkipsAzure() {
+					t.Errorf("%s mistakes a skipped read for a missing endpoint: it decides on %s for %q", column.Name, string(action), shown.status)
 				}
 			}
 		}

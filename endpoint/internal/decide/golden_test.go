@@ -58,7 +58,7 @@ type part struct {
 
 // CheckDecisions compares every decision with testdata/decisions.txt. A changed rule is a changed line there.
 // The arguments are the guarded goals, which need packages that import this one.
-func CheckDecisions(t *testing.T, handles, members []Column) {
+func CheckDecisions(t *testing.T, handles, members, findings []Column) {
 	t.Helper()
 	const file = "testdata/decisions.txt"
 	var b strings.Builder
@@ -66,7 +66,7 @@ func CheckDecisions(t *testing.T, handles, members []Column) {
 	for _, rule := range append(slices.Clone(waitRules), harmless) {
 		fmt.Fprintf(&b, "%-23s %-6v %s\n", rule.name, defaults.duration(rule.wait), rule.reason)
 	}
-	for _, p := range append(goalParts(), guardParts(handles, members)...) {
+	for _, p := range append(goalParts(), guardParts(handles, members, findings)...) {
 		if err := p.write(&b); err != nil {
 			t.Fatal(err)
 		}
@@ -98,11 +98,12 @@ func (p part) write(w io.Writer) error {
 		for _, shown := range p.rows {
 			stage, cells := p.decisions(shown, section.change)
 			line := stage + "\t" + strings.Join(cells, "\t")
-			if line != first[shown] && slices.ContainsFunc(cells, func(cell string) bool { return cell != unchanged }) {
-				text += fmt.Sprintf("\n%s\t%s", shown, line)
-			}
+			listed := line != first[shown]
 			if i == 0 {
-				first[shown] = line
+				first[shown], listed = line, slices.ContainsFunc(cells, func(cell string) bool { return cell != unchanged })
+			}
+			if listed {
+				text += fmt.Sprintf("\n%s\t%s", shown, line)
 			}
 		}
 		text += "\n"
