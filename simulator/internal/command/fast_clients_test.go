@@ -42,7 +42,9 @@ func TestFastClientsLearnTheSpeed(t *testing.T) {
 
 func TestFastClientsIsNotInherited(t *testing.T) {
 	for name, value := range serving(t, "-quiet", "-fast-clients") {
-		t.Setenv(name, value)
+		if strings.HasPrefix(name, "PRIVATELINKSIM_") {
+			t.Setenv(name, value)
+		}
 	}
 	env := serving(t, "-quiet", "-latency", "instant")
 	response, clock := call(t, trusting(t, env), "GET", env["PRIVATELINKSIM_URL"]+"/_sim/clock", "")
