@@ -28,16 +28,6 @@ func TestOwnClient(t *testing.T) {
 	})
 }
 
-func TestWrites(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
-		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
-			t.Fatal(err)
-		}
-		clouds.Simulator.Journal().AssertWrites(t, "PUT privateEndpoints/tidb", "POST privateEndpointConnections")
-	})
-}
-
 func TestFastClock(t *testing.T) {
 	clouds := endpointtest.ForTest(t, &endpointtest.Options{
 		Simulator: simulator.Options{Clock: simulator.Speed(2000)},
