@@ -46,14 +46,14 @@ var calls = map[string]call{
 		return string(f.service.Snapshot().Status), err
 	},
 	"Service.Verify": func(ctx context.Context, f *fixture) (string, error) {
-		return "", verified(f.service.Verify(ctx, f.endpointID(), "10.0.0.4", nil))
+		return "", verified(f.service.Verify(ctx, f.endpointID(), "10.0.0.4", nil)) //nolint:staticcheck // deprecated calls must keep working too
 	},
 
 	"Endpoint.Accept": func(ctx context.Context, f *fixture) (string, error) {
 		return describe(f.endpoint, f.endpoint.Accept(ctx, nil))
 	},
 	"Endpoint.Delete": func(ctx context.Context, f *fixture) (string, error) {
-		return f.remaining(f.endpoint.Delete(ctx, nil))
+		return f.remaining(f.endpoint.Delete(ctx, nil)) //nolint:staticcheck // deprecated calls must keep working too
 	},
 	"Endpoint.Refresh": func(ctx context.Context, f *fixture) (string, error) {
 		return describe(f.endpoint, f.endpoint.Refresh(ctx, nil))
