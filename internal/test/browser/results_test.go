@@ -27,7 +27,7 @@ func TestResultsDisappearWhenTheEndpointChanges(t *testing.T) {
 
 	b.sees("Inject a fault")
 	b.click("Reject the connection")
-	b.verdict("Clients cannot connect through pe")
+	b.sees("rejected the connection") // the heading can change earlier, when the host name stops working
 	b.lacks(passed)
 	b.lacks(document)
 

@@ -33,7 +33,7 @@ function useReach(r) {
     reach(r).then((w) => gone || set(w), () => {});
     return () => { gone = true; };
   }, [r.key, possible, store.status?.version]);
-  return why;
+  return possible ? why : '';
 }
 
 /**
