@@ -10,11 +10,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
-// withoutAzure returns a process that reads the endpoint with only the API key, and then acts on it.
+// withoutAzure returns a process that finds the cluster and the endpoint with only the API key, and then acts.
 func withoutAzure(act func(context.Context, *endpoint.Endpoint) error) func(context.Context, *fixture.Clouds) error {
 	return func(ctx context.Context, w *fixture.Clouds) error {
 		client, err := endpoint.NewClientWithoutAzure(w.Client.TiDB(), nil)
 		if err != nil {
+			return err
+		}
+		if _, err := client.FindCluster(ctx, w.Spec.NodeGroup.Cluster, nil); err != nil {
 			return err
 		}
 		listed, err := client.Get(ctx, w.Spec, nil)

@@ -200,7 +200,7 @@ func crashMatrix(t *testing.T, prepare func(*testing.T, *fixture.Clouds), act fu
 		}
 	}
 	t.Logf("%d cases: %d calamities at each of %d requests (1 in %d); all converge, %d without being called again", cases, len(calamities()), requests, step, survived)
-	if requests < 8 {
+	if requests < 10 {
 		t.Errorf("only %d requests have met them", requests)
 	}
 }
