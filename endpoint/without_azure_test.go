@@ -207,6 +207,9 @@ func TestStatesWithoutAzure(t *testing.T) {
 			a.check(err)
 			listed, err := a.ClientWithoutAzure.List(a.t.Context(), nil)
 			a.check(err)
+			if exists := fixture != ""; (len(listed) == 1) != exists {
+				a.t.Errorf("%q: List returned %d endpoints", fixture, len(listed))
+			}
 			for _, e := range append(listed, got) {
 				a.check(errors.Join(e.Err, e.Endpoint.Refresh(a.t.Context(), nil)))
 				_, err := e.Endpoint.ConnectionString(endpoint.FormatGoDriver, nil)

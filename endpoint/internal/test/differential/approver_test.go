@@ -24,23 +24,30 @@ type approval struct {
 	random *rand.Rand
 	handle *endpoint.Endpoint
 	seen   endpoint.Connection // when the handle was obtained or last accepted
+	// deletions counts the accepted DELETE requests of all scenarios, by operation.
+	deletions map[string]int
 }
 
 func TestRandomScenariosWithoutAzure(t *testing.T) {
 	t.Parallel()
+	deletions, scenarios := map[string]int{}, 0
 	for seed := 0; seed < 96; seed += fixture.Stride() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			scenarios++
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(uint64(seed), 0))
 				lag := time.Duration(random.IntN(3)) * 30 * time.Second
 				options := simulator.Options{Seed: uint64(seed + 1), ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: seed%2 == 0}}
-				a := &approval{Clouds: endpointtest.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random}
+				a := &approval{Clouds: endpointtest.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random, deletions: deletions}
 				time.Sleep(10 * time.Minute)
 				for range 12 {
 					a.round()
 				}
 			})
 		})
+	}
+	if scenarios > 1 && min(deletions["Reject"], deletions["Unregister"]) == 0 { // one replayed seed may delete nothing
+		t.Errorf("got the deletions %v, want some by both Reject and Unregister", deletions)
 	}
 }
 
@@ -106,6 +113,9 @@ func (a *approval) actAsApprover(ctx context.Context) {
 	mayDelete := id == seen.ID && (operation == "Unregister" || operation == "Reject" && !accepted)
 	for _, request := range a.Simulator.Journal().Requests()[earlier:] {
 		deleted := request.Method == http.MethodDelete && request.Status == http.StatusOK
+		if deleted {
+			a.deletions[operation]++
+		}
 		if deleted && !mayDelete || !strings.HasPrefix(request.Path, "/v1beta1/") {
 			a.t.Fatalf("%s of %s %s sent %s %s for %s %s", operation, seen.Status, seen.ID, request.Method, request.Path, status, id)
 		}
