@@ -28,9 +28,9 @@ func (e *Endpoint) NoteCheck() {
 	e.checkedAt = time.Now()
 }
 
-// PauseAfterDenial takes the error of a read that has just succeeded before. If that error is a denial and the
-// deadline allows, it pauses and returns true, and the caller must read once more. While a new role assignment
-// spreads, some replicas allow a request that others deny (reported).
+// PauseAfterDenial pauses and returns true if err is a denial and the deadline leaves time for another read. Call it
+// only if the same read has just succeeded, and then read once more. While a new role assignment spreads,
+// some replicas allow a request that others deny (reported).
 func (c *Client) PauseAfterDenial(ctx context.Context, err error) (again bool) {
 	pause := c.Real(denialPause)
 	if !errors.Is(err, failure.ErrPermission) || pipeline.EndsWithin(ctx, 2*pause) {

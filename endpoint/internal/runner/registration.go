@@ -59,7 +59,7 @@ func (c *Client) Reject(ctx context.Context, e *remote.Endpoint) (err error) {
 	return err
 }
 
-// requireRoleToReject saves an API key without an owner role the wait for a confirmation.
+// requireRoleToReject returns an error if the API key lacks an owner role, so that Reject fails before its confirmation.
 func (r *Run) requireRoleToReject(ctx context.Context) error {
 	if action, _ := r.goal.Rules(r.spec, r.Situation()); action != model.ActionUnregister || !r.goal.Rejects() {
 		return nil

@@ -21,8 +21,7 @@ func viewHost(registration endpoint.Connection, use string) hostView {
 	return hostView{registration.Host, use}
 }
 
-// sparedWarnings returns the warnings that lead to the deletion of the registrations that were spared because
-// their host names may be in use.
+// sparedWarnings returns warnings that explain how to delete the registrations whose host names may be in use.
 func sparedWarnings(s suggest.Suggester, findings []endpoint.Finding) []string {
 	var leftovers []suggest.Leftover
 	for _, f := range findings {
