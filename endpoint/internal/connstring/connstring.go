@@ -115,8 +115,9 @@ func (p Options) validate(format Format) error {
 	if format == GoDriver && strings.Contains(p.User, ":") {
 		return failure.InvalidArgument("User", p.User, "the Go driver treats the text after ':' as the password", "build the driver's Config instead of a data source name")
 	}
-	needsEncoding := map[Format]bool{Prisma: url.PathEscape(p.Database) != p.Database, SQLAlchemy: strings.ContainsAny(p.Database, "?%")}
-	if needsEncoding[format] {
+	encodedForPrisma := format == Prisma && url.PathEscape(p.Database) != p.Database
+	encodedForSQLAlchemy := format == SQLAlchemy && strings.ContainsAny(p.Database, "?%")
+	if encodedForPrisma || encodedForSQLAlchemy {
 		return failure.InvalidArgument("Database", p.Database, "the name needs percent-encoding, which not every version of "+string(format)+" decodes",
 			"use a name that has only ASCII letters, digits, '_', '-' and '$'")
 	}

@@ -83,7 +83,7 @@ var waitRules = []waitRule{
 	},
 	{
 		name:   "audited",
-		when:   func(p proposal) bool { return p.goal.basis == byAudit && p.action.Changes() && p.Begun == ActionSet{} },
+		when:   func(p proposal) bool { return p.goal.Audited() && p.action.Changes() && p.Begun == ActionSet{} },
 		wait:   fullWait,
 		reason: "Stale reads may hide that somebody has accepted or re-created the endpoint since the audit.",
 	},
