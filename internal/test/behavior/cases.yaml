@@ -28,7 +28,7 @@ files:
 # The name of each library group starts with "Go", so that -run ^Go selects them.
 library:
   - name: Go, existing endpoints
-    states:
+    states: &existing
       - Creating
       - Discovered
       - Pending
@@ -66,8 +66,10 @@ library:
       - clean up
       - four steps
   - name: Go, overlapping networks
-    states: [Active in an overlap, Discovered in an overlap, Gone in an overlap, Rejected in an overlap, Disconnected in an overlap]
+    states: &overlaps [Active in an overlap, Discovered in an overlap, Gone in an overlap, Rejected in an overlap, Disconnected in an overlap]
     calls: *calls
+  - {name: "Go, unused host names", states: *overlaps, calls: [clean up unused host names]}
+  - {name: "Go, approval", states: *existing, calls: [Endpoint.Accept with IP address, Endpoint.Reject]}
   - name: Go, monitor
     timeout: 30.5s
     states: [80 endpoints]
@@ -108,6 +110,24 @@ library:
   - {name: "Go, locks throttled", condition: locks throttled, timeout: 122.5s, states: *working, calls: *calls}
   - {name: "Go, TiDB Cloud throttled", condition: TiDB Cloud throttled, timeout: 30.5s, states: *working, calls: *calls}
 
+  - name: Go, without Azure
+    withoutAzure: true
+    states: [no endpoint, just created, Discovered, Pending, Active, Failed, Deleting, WrongAddress, Active and paused]
+    calls: &approver
+      - Get
+      - List
+      - Service.Endpoint
+      - Endpoint.Accept
+      - Endpoint.Accept with IP address
+      - Endpoint.Refresh
+      - Endpoint.Reject
+      - Endpoint.Unregister
+      - Endpoint.Verify with IP address
+      - Endpoint.WaitUntilActive
+  - {name: "Go, without Azure and mock", withoutAzure: true, mock: error, states: [no endpoint, Discovered, Active], calls: *approver}
+  - {name: "Go, without Azure and short timeout", withoutAzure: true, timeout: 25.5s, states: [Discovered, Active], calls: *approver}
+  - {name: "Go, without Azure and read-only key", withoutAzure: true, condition: read-only key, states: [Discovered], calls: *approver}
+
 cli:
   - name: healthy
     scenario: &healthy
@@ -144,6 +164,9 @@ cli:
       - accept waiting --dry-run
       - accept waiting --no-azure
       - accept waiting --no-azure --ip 10.0.1.4
+      - connection-string orders --no-azure
+      - disconnect orders --no-azure --dry-run
+      - disconnect orders --no-azure --yes
       - reject orders --yes
       - reject waiting --dry-run
       - reject waiting --no-azure --yes
@@ -242,6 +265,20 @@ cli:
       - status --broken
       - status failed
       - verify rejected
+
+  - name: overlapping networks
+    scenario:
+      <<: *healthy
+      clusters: [{name: shop, id: 1001}, {name: staging, id: 1002}]
+      networks: [{name: app, addressPrefix: 10.0.0.0/16}, {name: tests, addressPrefix: 10.0.0.0/16}]
+      endpoints:
+        - {name: orders, state: Disconnected}
+        - {name: trial, cluster: staging, network: tests}
+    commands:
+      - audit
+      - audit --delete --yes
+      - audit --delete --yes --host-names-unused
+      - audit --delete --yes --host-names-unused --endpoint /subscriptions/00000000-0000-4000-8000-000000000001/resourceGroups/network/providers/Microsoft.Network/privateEndpoints/orders
 
   - name: several clusters
     scenario:
@@ -385,6 +422,7 @@ cli:
 servers:
   - {name: flags, flags: -ca ca.pem -latency instant -rate-limit 10 -state state.json}
   - {name: flags, flags: -http -name localhost -latency realistic -response-latency 1ms -journal-limit -1 -quiet}
+  - {name: flags, flags: -ca ca.pem -fast-clients}
   - {name: flags, flags: -latency soon}
   - {name: flags, flags: -scenario missing.yaml}
   - {name: flags, flags: -state shop.yaml}

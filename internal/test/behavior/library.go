@@ -16,6 +16,8 @@ import (
 type libraryGroup struct {
 	Name      string
 	Condition string
+	// WithoutAzure makes the calls with a client that has only the API key.
+	WithoutAzure bool `yaml:"withoutAzure"`
 	// Timeout limits each call. The default is about 30 minutes.
 	Timeout time.Duration
 	// Mock makes the calls through a mock that knows only the requests of the earlier release, as in an

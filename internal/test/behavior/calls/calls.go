@@ -10,6 +10,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
+// firstIPAddress is what Azure assigns to the first endpoint in the subnet.
+const firstIPAddress = "10.0.0.4"
+
 // call uses the library as an application does. It returns a summary of its result, without wording
 // or generated IDs.
 type call func(ctx context.Context, f *fixture) (string, error)
@@ -46,11 +49,14 @@ var calls = map[string]call{
 		return string(f.service.Snapshot().Status), err
 	},
 	"Service.Verify": func(ctx context.Context, f *fixture) (string, error) {
-		return "", verified(f.service.Verify(ctx, f.endpointID(), "10.0.0.4", nil)) //nolint:staticcheck // deprecated calls must keep working too
+		return "", verified(f.service.Verify(ctx, f.endpointID(), firstIPAddress, nil)) //nolint:staticcheck // deprecated calls must keep working too
 	},
 
 	"Endpoint.Accept": func(ctx context.Context, f *fixture) (string, error) {
 		return describe(f.endpoint, f.endpoint.Accept(ctx, nil))
+	},
+	"Endpoint.Accept with IP address": func(ctx context.Context, f *fixture) (string, error) {
+		return describe(f.endpoint, f.endpoint.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: firstIPAddress}))
 	},
 	"Endpoint.Delete": func(ctx context.Context, f *fixture) (string, error) {
 		return f.remaining(f.endpoint.Delete(ctx, nil)) //nolint:staticcheck // deprecated calls must keep working too
@@ -58,18 +64,30 @@ var calls = map[string]call{
 	"Endpoint.Refresh": func(ctx context.Context, f *fixture) (string, error) {
 		return describe(f.endpoint, f.endpoint.Refresh(ctx, nil))
 	},
+	"Endpoint.Reject": func(ctx context.Context, f *fixture) (string, error) {
+		return f.remaining(f.endpoint.Reject(ctx, nil))
+	},
 	"Endpoint.Unregister": func(ctx context.Context, f *fixture) (string, error) {
 		return f.remaining(f.endpoint.Unregister(ctx, nil))
 	},
 	"Endpoint.Verify": func(ctx context.Context, f *fixture) (string, error) {
 		return "", verified(f.endpoint.Verify(ctx, nil))
 	},
+	"Endpoint.Verify with IP address": func(ctx context.Context, f *fixture) (string, error) {
+		return "", verified(f.endpoint.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: firstIPAddress}))
+	},
 	"Endpoint.WaitUntilActive": func(ctx context.Context, f *fixture) (string, error) {
 		return describe(f.endpoint, f.endpoint.WaitUntilActive(ctx, nil))
 	},
 
+	"clean up": func(ctx context.Context, f *fixture) (string, error) {
+		return cleanUp(ctx, f, nil)
+	},
+	"clean up unused host names": func(ctx context.Context, f *fixture) (string, error) {
+		return cleanUp(ctx, f, &endpoint.DeleteFindingsOptions{HostNamesUnused: true})
+	},
+
 	"List":        list,
-	"clean up":    cleanUp,
 	"four steps":  fourSteps,
 	"refresh all": refreshAll,
 }
@@ -84,13 +102,13 @@ func list(ctx context.Context, f *fixture) (string, error) {
 	return fmt.Sprint(entries), err
 }
 
-func cleanUp(ctx context.Context, f *fixture) (string, error) {
+func cleanUp(ctx context.Context, f *fixture, options *endpoint.DeleteFindingsOptions) (string, error) {
 	scope := endpoint.AuditScope{SubscriptionIDs: []string{f.Spec.EndpointID.SubscriptionID}, ClusterIDs: []string{f.Spec.NodeGroup.Cluster}}
 	audit, err := f.Client.Audit(ctx, scope, nil)
 	if err != nil {
 		return "", err
 	}
-	for result := range f.Client.DeleteFindings(ctx, audit.Findings, nil) {
+	for result := range f.Client.DeleteFindings(ctx, audit.Findings, options) {
 		err = errors.Join(err, result.Err)
 	}
 	return f.remaining(err)

@@ -45,10 +45,14 @@ func (f *fixture) apply(changes ...change) {
 }
 
 // getHandles uses a new client, which knows nothing about the setup.
-func (f *fixture) getHandles(needsEndpoint bool) (err error) {
+func (f *fixture) getHandles(withoutAzure, needsEndpoint bool) (err error) {
 	f.transport.routes = nil
 	f.Client, err = f.NewClient()
 	check(f.t, err)
+	if withoutAzure {
+		f.Client, err = endpoint.NewClientWithoutAzure(f.Client.TiDB(), &f.EndpointOptions)
+		check(f.t, err)
+	}
 	f.service, err = f.Client.Service(f.t.Context(), f.Spec.NodeGroup, nil)
 	if err == nil && needsEndpoint {
 		f.endpoint, err = f.service.Endpoint(f.t.Context(), f.endpointID(), nil)

@@ -28,6 +28,7 @@ const defaultTimeout = 30*time.Minute + 500*time.Millisecond
 // group is a libraryGroup of command behavior, which describes the fields.
 type group struct {
 	Condition     string
+	WithoutAzure  bool
 	Timeout       time.Duration
 	Mock          string
 	States, Calls []string
@@ -95,7 +96,7 @@ func (g group) runCase(t *testing.T, stateName, callName string, mocked []string
 	condition, state, call := lookUp(t, conditions, g.Condition), lookUp(t, states, stateName), lookUp(t, calls, callName)
 	f := newFixture(t, condition.options)
 	f.apply(state.before, condition.before)
-	if err := f.getHandles(strings.HasPrefix(callName, "Endpoint.")); err != nil {
+	if err := f.getHandles(g.WithoutAzure, strings.HasPrefix(callName, "Endpoint.")); err != nil {
 		return f.outcome("", fmt.Errorf("get the handles: %w", err))
 	}
 	f.apply(state.after, condition.after)
