@@ -30,6 +30,7 @@ import (
 func NewClientWithoutAzure(tidb *tidbcloud.Client, options *ClientOptions) (*Client, error) {
 	var refusing privatelink.ClientOptions
 	refusing.PerCallPolicies = []policy.Policy{noAzure{}}
+	refusing.Transport = noAzureTransport{}
 	azure, err := privatelink.NewClient(noAzure{}, &refusing)
 	if err != nil {
 		return nil, err
@@ -59,3 +60,9 @@ func (noAzure) refusal() error {
 		Remedy: "create the client with an Azure credential", Err: CodeAzureSkipped,
 	}
 }
+
+// noAzureTransport replaces the default transport, which would read the CA certificates for each new client.
+type noAzureTransport struct{}
+
+// Do implements [policy.Transporter].
+func (noAzureTransport) Do(*http.Request) (*http.Response, error) { return nil, noAzure{}.refusal() }
