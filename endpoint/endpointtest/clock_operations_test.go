@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // subject is what an operation works on.
@@ -75,8 +76,8 @@ var operations = map[string]operation{
 	"Endpoint.Accept":          withHandle(func(s *subject) error { return s.handle.Accept(s.ctx, nil) }),
 	"Endpoint.Delete":          withHandle(func(s *subject) error { return s.handle.Delete(s.ctx, nil) }), //nolint:staticcheck // as above
 	"Endpoint.Refresh":         withHandle(func(s *subject) error { return s.handle.Refresh(s.ctx, nil) }),
-	"Endpoint.Reject":          withHandle(func(s *subject) error { return s.handle.Reject(s.ctx, nil) }),
-	"Endpoint.Unregister":      withHandle(func(s *subject) error { return s.handle.Unregister(s.ctx, nil) }),
+	"Endpoint.Reject":          withRegistration(func(s *subject) error { return s.handle.Reject(s.ctx, nil) }),
+	"Endpoint.Unregister":      withRegistration(func(s *subject) error { return s.handle.Unregister(s.ctx, nil) }),
 	"Endpoint.Verify":          withHandle(func(s *subject) error { return errOf(s.handle.Verify(s.ctx, nil)) }),
 	"Endpoint.WaitUntilActive": withHandle(func(s *subject) error { return s.handle.WaitUntilActive(s.ctx, nil) }),
 
@@ -111,6 +112,23 @@ func withHandle(run operation) operation {
 	return func(s *subject) (err error) {
 		if s.handle == nil {
 			if s.handle, err = s.service.CreateEndpoint(s.ctx, s.Spec, nil); err != nil {
+				return err
+			}
+		}
+		return run(s)
+	}
+}
+
+// withRegistration is like withHandle, but refreshes a new endpoint after TiDB Cloud has discovered it,
+// because Reject and Unregister spare an endpoint that was discovered after the last read.
+func withRegistration(run operation) operation {
+	discover := withHandle(func(s *subject) error {
+		s.Simulator.Advance(simulator.DefaultDurations().Discovery)
+		return s.handle.Refresh(s.ctx, nil)
+	})
+	return func(s *subject) error {
+		if s.handle == nil {
+			if err := discover(s); err != nil {
 				return err
 			}
 		}

@@ -26,6 +26,10 @@ var situations = map[string]situation{
 	"pending":    {state: simulator.EndpointStatePending},
 	"active":     {state: simulator.EndpointStateActive},
 	"failed":     {state: simulator.EndpointStateFailed},
+	"replacement": {state: simulator.EndpointStateRejected, prepare: func(s *subject) error {
+		s.Spec.MaxReplacements = 1
+		return nil
+	}},
 	"name held after a replacement": {state: simulator.EndpointStateRejected, prepare: func(s *subject) error {
 		s.Spec.MaxReplacements = 1
 		s.Simulator.HoldEndpointNames(10 * time.Minute)
@@ -65,28 +69,35 @@ func TestEveryWaitFollowsTheClock(t *testing.T) {
 
 func measure(t *testing.T, options simulator.Options, start situation, run operation) (slept time.Duration, code endpoint.Code) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds, err := endpointtest.New(&endpointtest.Options{Simulator: options, EndpointState: start.state})
-		noError(t, err)
-		ctx, cancel := context.WithTimeout(t.Context(), max(clouds.Simulator.Real(time.Hour), time.Minute))
+		ctx, cancel := context.WithTimeout(t.Context(), max(options.Clock.Real(time.Hour), time.Minute))
 		defer cancel()
-		s := &subject{Clouds: clouds, ctx: ctx}
-		s.service, err = s.Client.Service(ctx, s.Spec.NodeGroup, nil)
-		noError(t, err)
-		if start.state != "" {
-			s.handle, err = s.service.Endpoint(ctx, s.Spec.ID().String(), nil)
-			noError(t, err)
-		}
-		if start.fault.Kind != "" {
-			noError(t, s.Simulator.InjectFault(start.fault))
-		}
-		if start.prepare != nil {
-			noError(t, start.prepare(s))
-		}
+		s := start.setUp(ctx, t, endpointtest.Options{Simulator: options})
 		began := time.Now()
 		code = endpoint.CodeOf(run(s))
 		slept = time.Since(began)
 	})
 	return slept, code
+}
+
+// setUp returns new clouds that are in the situation.
+func (start situation) setUp(ctx context.Context, t *testing.T, options endpointtest.Options) *subject {
+	options.EndpointState = start.state
+	clouds, err := endpointtest.New(&options)
+	noError(t, err)
+	s := &subject{Clouds: clouds, ctx: ctx}
+	s.service, err = s.Client.Service(ctx, s.Spec.NodeGroup, nil)
+	noError(t, err)
+	if start.state != "" {
+		s.handle, err = s.service.Endpoint(ctx, s.Spec.ID().String(), nil)
+		noError(t, err)
+	}
+	if start.fault.Kind != "" {
+		noError(t, s.Simulator.InjectFault(start.fault))
+	}
+	if start.prepare != nil {
+		noError(t, start.prepare(s))
+	}
+	return s
 }
 
 func TestEveryOperationIsInTheTable(t *testing.T) {

@@ -26,6 +26,9 @@
 //
 //	clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
 //
+// Outside a bubble, only [simulator.Manual] with the default durations keeps an endpoint Creating,
+// Pending or Deleting however slow the machine is.
+//
 // For a second client, call [Clouds.NewClient]. To assert which changes your code sent, call
 // [simulator.Journal.AssertWrites].
 //

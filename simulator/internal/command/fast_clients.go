@@ -17,7 +17,7 @@ const (
 
 	// defaultSpeed is the default of -latency.
 	defaultSpeed = 60
-	// A client distrusts a read that takes longer than two minutes on its clock, and reads again. So two minutes
+	// A client retries a failure for two minutes on its clock. To leave time for several requests, two minutes
 	// must last at least 200 ms, and at least four times -response-latency.
 	maxClientSpeed  = 600
 	maxResponseTime = 30 * time.Second
