@@ -120,6 +120,10 @@ func CodeOf(err error) Code {
 		return CodeTimeout
 	case errors.Is(err, context.Canceled):
 		return CodeCanceled
+	case errors.Is(err, ErrLocked):
+		return CodeLocked
+	case errors.Is(err, ErrRejected):
+		return CodeRequestRejected
 	}
 	return CodeUnexpected
 }
