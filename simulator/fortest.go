@@ -10,8 +10,10 @@ type TB interface {
 	Cleanup(func())
 }
 
-// ForTest returns a simulator for a test. A test that fails prints the journal. The
-// test fails if a program makes a call that is not simulated, and if a fault or a
+// ForTest returns a simulator for a test. A test that fails prints the journal, with
+// repeated reads folded into one line, and the reasons why dials through a [Network] timed out.
+//
+// The test fails if a program makes a call that is not simulated, and if a fault or a
 // failure scripted by FailNextOperation or FailNextAcceptance never happened: such a
 // test does not test what it says. Where a fault may never fire, set Fault.MayMiss or
 // call [Simulator.ClearFaults] before the end. Inside a synctest bubble call ForTest
@@ -41,6 +43,8 @@ func (s *Simulator) ReportTo(t TB) {
 		s.mu.Lock()
 		unsupported, defects := s.journal.unsupported, s.journal.defects
 		s.journal.unsupported, s.journal.defects, s.reporting = nil, nil, false
+		dials := s.failedDials
+		s.failedDials = failedDials{}
 		s.mu.Unlock()
 		for _, defect := range defects {
 			t.Errorf("simulator: internal error, please report it: %s", defect)
@@ -52,7 +56,7 @@ func (s *Simulator) ReportTo(t TB) {
 			t.Errorf("simulator: never fired: %s; correct the fault, set Fault.MayMiss, or call ClearFaults before the test ends", fault)
 		}
 		if t.Failed() {
-			t.Log("simulator: the journal:\n" + s.Journal().String())
+			t.Log(s.failureLog(dials))
 		}
 	})
 }

@@ -39,9 +39,10 @@ type Entry struct {
 
 	// Caller is who sent the request or the command, or those that the change came of:
 	// the program that the User-Agent names, such as "Azure CLI", "Terraform" or "Go
-	// SDK", or its first word; "page" for the page over the simulator, "back door" for
-	// a method of Simulator, "client" for a request without a User-Agent. It is "" for
-	// what a cloud did of itself, and for what an earlier release saved.
+	// SDK", or its first word; "page" for the web UI; "client" for a request without a
+	// User-Agent. A call of a Simulator method, such as AddEndpoint, bypasses the clouds'
+	// APIs, so its caller is "back door". Caller is "" for what a cloud did of itself,
+	// and for what an earlier release saved.
 	Caller string `json:",omitzero"`
 	// Command is the name of a command, such as RejectConnection, with its Arguments as
 	// JSON. The journal has entries for commands that came over the control API; a
@@ -141,15 +142,15 @@ func (j Journal) WriteText(w io.Writer) error {
 	}
 	causes := causes{}
 	for _, e := range j {
-		line := e.String()
-		if origin := causes.of(e); origin != "" {
-			line += ", " + origin
-		}
-		if _, err := fmt.Fprintf(w, "%8s  %s\n", e.Time.Sub(j[0].Time).Round(time.Millisecond), line); err != nil {
+		if _, err := io.WriteString(w, timedLine(e.Time.Sub(j[0].Time), causes.describe(e))); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func timedLine(elapsed time.Duration, text string) string {
+	return fmt.Sprintf("%8s  %s\n", elapsed.Round(time.Millisecond), text)
 }
 
 // String returns the text that WriteText writes.
@@ -173,6 +174,16 @@ const unknownCaller = "unknown caller"
 type causes struct {
 	told map[int]string // the requests and commands so far, by number
 	last int            // number of the latest of them
+
+	omitBackDoor bool // print no caller for a method of Simulator
+}
+
+// describe returns the entry as one line with its origin.
+func (c *causes) describe(e Entry) string {
+	if origin := c.of(e); origin != "" {
+		return e.String() + ", " + origin
+	}
+	return e.String()
 }
 
 // of returns who sent a request or command, such as "by Terraform", and what caused a
@@ -180,13 +191,16 @@ type causes struct {
 // below its cause, and for one that no request or command began.
 func (c *causes) of(e Entry) string {
 	by := " by " + plain(cmp.Or(e.Caller, unknownCaller))
+	if c.omitBackDoor && e.Caller == callerBackDoor {
+		by = ""
+	}
 	switch {
 	case e.Method != "":
 		c.tell(e.Number, e.Method+" "+plain(shortID(e.Path))+by)
-		return by[1:]
+		return strings.TrimPrefix(by, " ")
 	case e.Resource == "" && e.Command != "":
 		c.tell(e.Number, e.Command+by)
-		return by[1:]
+		return strings.TrimPrefix(by, " ")
 	case e.Cause == 0 && e.Command != "":
 		return "caused by " + e.Command + by
 	case e.Cause == 0 || e.Cause == c.last:

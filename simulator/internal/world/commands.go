@@ -210,8 +210,8 @@ var commands = []backdoor.Command[*State]{
 			if err != nil {
 				return ReachResult{}, backdoor.Invalid("the address must be an IP address with a port", "pass an address such as 10.0.0.4:4000")
 			}
-			to, ok := s.Reach(a.NetworkID, address)
-			return ReachResult{ok, to.ClusterID}, nil
+			to, err := s.Reach(a.NetworkID, address)
+			return ReachResult{err == nil, to.ClusterID}, nil
 		}),
 }
 
