@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
@@ -37,6 +39,34 @@ func TestEarlierDeploymentsKeepTheirErrors(t *testing.T) {
 		_ = resp.Body.Close()
 		if err != nil || !strings.Contains(string(body), `"code":"`+code+`"`) {
 			t.Errorf("deployment %s is %s (%v), want the error %s", name, body, err, code)
+		}
+	}
+}
+
+// The state file has the endpoint "old", with the tag team=web.
+func TestEarlierInterfacesStayUntagged(t *testing.T) {
+	t.Parallel()
+	state, err := os.ReadFile("testdata/tagged-endpoint-14b06757.json")
+	succeed(t, err)
+	options := &simulator.Options{Clock: simulator.Manual()}
+	loaded, err := simulator.Load(strings.NewReader(string(state)), options)
+	succeed(t, err)
+	_, err = loaded.AddEndpoint(simulator.Endpoint{Name: "new", SubnetID: loaded.Snapshot().PrivateEndpoints[0].SubnetID, Tags: map[string]string{"team": "data"}})
+	succeed(t, err)
+	reloaded, err := simulator.Load(strings.NewReader(saved(t, loaded)), options)
+	succeed(t, err)
+
+	for _, sim := range []*simulator.Simulator{loaded, reloaded} {
+		azure := simtest.World{T: t, Sim: sim, Token: simtest.Bearer(t, sim)}
+		list := azure.Must(http.MethodGet, "/subscriptions/"+sim.Account().SubscriptionID+"/providers/Microsoft.Network/networkInterfaces", "")
+		tags := map[string]any{}
+		for _, item := range list["value"].([]any) {
+			nic := item.(map[string]any)
+			endpoint, _, _ := strings.Cut(nic["name"].(string), ".")
+			tags[endpoint] = nic["tags"]
+		}
+		if diff := cmp.Diff(map[string]any{"old": nil, "new": map[string]any{"team": "data"}}, tags); diff != "" {
+			t.Errorf("the interfaces' tags differ (-want +got):\n%s", diff)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package network
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -105,6 +106,10 @@ func (pe *PrivateEndpoint) place(c *arm.Call, subnetID, customNIC string, reques
 	}
 	pe.nic = &networkInterface{Meta: c.NewMeta(networkInterfaces.Type, nil, name, pe.Location, nil), endpoint: pe}
 	pe.nic.Kind, pe.nic.ManagedBy = "Regular", pe.ID
+	if len(pe.Tags) > 0 && c.State.Has(kernel.InterfacesInheritTags) {
+		// Azure copies the tags only at creation (reported: hashicorp/terraform-provider-azurerm#21292).
+		pe.nic.Tags = maps.Clone(pe.Tags)
+	}
 	if c.State.Resources[pe.nic.Key] != nil {
 		return errInterfaceNameTaken(pe.ID, name)
 	}

@@ -82,3 +82,22 @@ func TestLooselyWrittenBodies(t *testing.T) {
 		{Do: "PUT /subscriptions/$S/resourceGroups/g", Status: 201, Body: `{"location":"eastus2","tags":{"n":1,"b":true}}`, Shows: map[string]string{"tags": `{"b":"true","n":"1"}`}},
 	}))
 }
+
+func TestInterfaceGetsTagsOnlyAtCreation(t *testing.T) {
+	t.Parallel()
+	put := func(status int, tags string) armtest.Step {
+		return armtest.Step{Do: "PUT privateEndpoints/e", Status: status, Body: `{"location":"eastus2","tags":` + tags + `,"properties":{` +
+			`"customNetworkInterfaceName":"nic","subnet":{"id":"$NET/virtualNetworks/v/subnets/s"},` +
+			`"manualPrivateLinkServiceConnections":[{"name":"c","properties":{"privateLinkServiceId":"$NET/privateLinkServices/p"}}]}}`}
+	}
+	tagged := func(resource, tags string) armtest.Step {
+		return armtest.Step{Do: "GET " + resource, Status: 200, Shows: map[string]string{"tags": tags}}
+	}
+	const first, second = `{"team":"web"}`, `{"env":"test","team":"data"}`
+	armtest.RunAll(t, func(*testing.T) *armtest.World { return newWorld() }, map[string][]armtest.Step{
+		"changed": withService(
+			put(201, first), tagged("networkInterfaces/nic", first),
+			put(200, second), tagged("privateEndpoints/e", second), tagged("networkInterfaces/nic", first)),
+		"added": withService(put(201, `{}`), put(200, first), armtest.Step{Do: "GET networkInterfaces/nic", Status: 200, Lacks: `"tags"`}),
+	})
+}
