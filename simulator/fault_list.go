@@ -214,6 +214,7 @@ func (f *fault) fired() int {
 // String describes the fault on one line, such as "refuse PUT privateEndpoints/*
 // with 503, after 2 calls". The text is for people; do not depend on it.
 func (f Fault) String() string {
+	f = f.complete()
 	parts := []string{string(f.Kind), cmp.Or(f.Method, "any"), cmp.Or(f.Path, "path")}
 	if f.Operation != "" {
 		parts = []string{string(f.Kind), string(f.Operation)}

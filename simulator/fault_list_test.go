@@ -236,3 +236,17 @@ func TestOutageIsChecked(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultStringShowsDefaults(t *testing.T) {
+	t.Parallel()
+	for want, fault := range map[string]simulator.Fault{
+		"refuse any path with 503, for 1m0s": {Status: 503, For: time.Minute},
+		"refuse registration with 500":       {Status: 500, Operation: simulator.OperationRegistration},
+		"refuse PUT path later":              {Method: "put", Later: true},
+		"refuse any path with 429, 2 times":  {Kind: "Refuse", Status: 429, Times: 2},
+	} {
+		if got := fault.String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
