@@ -75,6 +75,9 @@ type Durations struct {
 func DefaultDurations() Durations { return Durations(kernel.DefaultDurations()) }
 
 // NoDurations returns durations so short that all work is done by the next request.
-// Tokens live as long as they do by default. A clock that stands still, such as a [Manual] one,
-// moves by a microsecond to complete the work.
+// Tokens live as long as they do by default. A clock that stands still moves by a microsecond to
+// complete the work, so no resource stays in a state such as Pending.
+//
+// Outside a synctest bubble, use it with the [Manual] clock. On the default clock, clients still
+// pause in real time: an SDK poller waits 10 seconds for each private endpoint.
 func NoDurations() Durations { return Durations(kernel.NoDurations()) }

@@ -7,7 +7,8 @@ import (
 )
 
 // EndpointState is the state in which [Simulator.AddEndpoint] leaves an endpoint. Creating,
-// Pending and Deleting are temporary: the operation continues on the simulator's clock.
+// Pending and Deleting are temporary: the operation continues on the simulator's clock. To keep them
+// outside a synctest bubble, use the [Manual] clock with the default durations.
 type EndpointState string
 
 // The states of an added endpoint.

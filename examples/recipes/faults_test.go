@@ -13,9 +13,22 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
+// onEachClock runs a recipe on each clock on which operations finish without a call of Advance.
+func onEachClock(t *testing.T, recipe func(*testing.T, *endpointtest.Clouds)) {
+	t.Parallel()
+	t.Run("synctest", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { recipe(t, endpointtest.ForTest(t, nil)) })
+	})
+	for name, options := range map[string]simulator.Options{
+		"accelerated": {Clock: simulator.Speed(2000)},
+		"instant":     {Clock: simulator.Manual(), Durations: simulator.NoDurations()},
+	} {
+		t.Run(name, func(t *testing.T) { recipe(t, endpointtest.ForTest(t, &endpointtest.Options{Simulator: options})) })
+	}
+}
+
 func TestThrottling(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		err := clouds.Simulator.InjectFault(simulator.Fault{
 			Kind:       simulator.FaultKindRefuse,
 			Method:     http.MethodPut,
@@ -34,13 +47,12 @@ func TestThrottling(t *testing.T) {
 }
 
 func TestOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		err := clouds.Simulator.InjectFault(simulator.Fault{
 			Kind:   simulator.FaultKindRefuse,
 			Cloud:  "tidbcloud",
 			Status: http.StatusServiceUnavailable,
-			For:    10 * time.Minute,
+			Times:  -1,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -48,7 +60,7 @@ func TestOutage(t *testing.T) {
 		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrTemporary) {
 			t.Fatalf("got %v, want ErrTemporary", err)
 		}
-		clouds.Simulator.Advance(10 * time.Minute)
+		clouds.Simulator.ClearFaults()
 		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -56,8 +68,7 @@ func TestOutage(t *testing.T) {
 }
 
 func TestLostResponse(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		err := clouds.Simulator.InjectFault(simulator.Fault{
 			Kind:      simulator.FaultKindLoseReply,
 			Operation: simulator.OperationRegistration,
@@ -91,8 +102,7 @@ func TestSlowResponse(t *testing.T) {
 }
 
 func TestPolicyDenial(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		err := clouds.Simulator.InjectFault(simulator.Fault{
 			Kind:   simulator.FaultKindRefuse,
 			Method: http.MethodPut,
@@ -111,8 +121,7 @@ func TestPolicyDenial(t *testing.T) {
 }
 
 func TestMissingRole(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if err := clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, simulator.AzureRoleReader); err != nil {
 			t.Fatal(err)
 		}
@@ -123,8 +132,7 @@ func TestMissingRole(t *testing.T) {
 }
 
 func TestFailedRegistration(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if err := clouds.Simulator.FailNextAcceptance(clouds.Spec.NodeGroup.Cluster, "internal error"); err != nil {
 			t.Fatal(err)
 		}
@@ -148,8 +156,7 @@ func TestSlowApproval(t *testing.T) {
 }
 
 func TestRejectedConnection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -167,8 +174,7 @@ func TestRejectedConnection(t *testing.T) {
 }
 
 func TestLock(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -3,7 +3,7 @@ package recipes
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
@@ -21,6 +21,23 @@ func TestExistingEndpoint(t *testing.T) {
 	}
 }
 
+func TestPendingEndpoint(t *testing.T) {
+	clouds := endpointtest.ForTest(t, &endpointtest.Options{
+		Simulator:     simulator.Options{Clock: simulator.Manual()},
+		EndpointState: simulator.EndpointStatePending,
+	})
+	for _, want := range []endpoint.Status{endpoint.StatusPending, endpoint.StatusActive} {
+		listed, err := clouds.Client.Get(t.Context(), clouds.Spec, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if status := listed.Endpoint.Status(); status != want {
+			t.Errorf("got %v, want %v", status, want)
+		}
+		clouds.Simulator.Advance(5 * time.Minute)
+	}
+}
+
 func TestOwnIDs(t *testing.T) {
 	clouds := endpointtest.ForTest(t, &endpointtest.Options{
 		Simulator: simulator.Options{
@@ -35,8 +52,7 @@ func TestOwnIDs(t *testing.T) {
 }
 
 func TestRevokedKey(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if err := clouds.Simulator.RevokeAPIKey(clouds.Simulator.Account().APIKey.Public); err != nil {
 			t.Fatal(err)
 		}
@@ -47,8 +63,7 @@ func TestRevokedKey(t *testing.T) {
 }
 
 func TestOtherErrorFormat(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		err := clouds.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{
 			ErrorFormat: simulator.ErrorFormatMessage,
 		})
