@@ -111,8 +111,9 @@ func decoded(t *testing.T, text string) (value any) {
 	return value
 }
 
-// The package's own requests have the api-version of armnetwork.
-func TestRepairSpeaksTheVersionOfArmnetwork(t *testing.T) {
+// A repair writes back what it has read, so both requests need the same API version. That version
+// is documented in support.md, and does not depend on what armnetwork sends for an earlier read.
+func TestRepairReadsAndWritesOneAPIVersion(t *testing.T) {
 	t.Parallel()
 	transport := &script{replies: []reply{getReply, nicReply, getReply, putReply}}
 	client := newClient(transport)
@@ -122,8 +123,9 @@ func TestRepairSpeaksTheVersionOfArmnetwork(t *testing.T) {
 	if _, err := client.BeginRepairPrivateEndpoint(t.Context(), endpointID, parameters(), nil); err != nil {
 		t.Fatal(err)
 	}
-	if transport.queries[0] != transport.queries[2] {
-		t.Errorf("armnetwork sends %q, the package %q", transport.queries[0], transport.queries[2])
+	const want = "api-version=2026-01-01"
+	if read, write := transport.queries[2], transport.queries[3]; read != want || write != want {
+		t.Errorf("the repair reads with %q and writes with %q, want %q", read, write, want)
 	}
 }
 
