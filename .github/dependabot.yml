@@ -1,5 +1,7 @@
 version: 2
 updates:
+  # Go modules get only security updates. New versions of the Azure SDK and golang.org/x need a newer Go
+  # than this library supports, and Dependabot cannot skip those. The newest-sdk job tests them instead.
   # One pull request updates all modules, which keeps azcore at the same version in each.
   - package-ecosystem: gomod
     directories:
@@ -12,8 +14,10 @@ updates:
       - /temporal
     schedule:
       interval: weekly
+    open-pull-requests-limit: 0 # does not apply to security updates
     groups:
       go:
+        applies-to: security-updates
         patterns: ["*"]
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/go]
