@@ -281,7 +281,7 @@ func ExampleClient_Audit() {
 	// Duplicate [azure]
 	//   delete it with Client.Disconnect: it carries no traffic
 	// NotRegistered [azure]
-	//   if you need the endpoint, accept it with Endpoint.Accept; otherwise delete it with Client.Disconnect. The endpoint carries no traffic until it is accepted
+	//   if it is needed, accept the endpoint with Endpoint.Accept. Otherwise, delete it with Client.Disconnect. The endpoint carries no traffic until it is accepted
 }
 
 // withoutTime is a handler option that leaves out what differs from run to run.

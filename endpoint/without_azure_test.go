@@ -267,7 +267,7 @@ func TestVerifyWithoutAzure(t *testing.T) {
 		{"", firstAddress, "", "ask the endpoint's owner to check the resource ID"},
 		{simulator.EndpointStateActive, "", "", ""},
 		{simulator.EndpointStateActive, "10.0.0.9", "", "but TiDB Cloud has registered " + firstAddress},
-		{simulator.EndpointStateFailed, "", "", "delete the registration with Endpoint.Reject"},
+		{simulator.EndpointStateFailed, "", "", "To delete the registration, use Endpoint.Reject"},
 	} {
 		asApprover(t, test.state, func(a approver) {
 			report, err := a.open(a.ClientWithoutAzure).Verify(a.t.Context(), &endpoint.VerifyOptions{PrivateIPAddress: test.address})

@@ -62,7 +62,7 @@ type specTest struct {
 
 func newSpecTest(t *testing.T) specTest {
 	t.Helper()
-	s := specTest{script: newScript(t, simulator.Options{})}
+	s := specTest{script: newScript(t, simulator.Options{Backend: closingServer})}
 	s.play(`> ASG = api PUT /subscriptions/$SUB/resourceGroups/network/providers/Microsoft.Network/applicationSecurityGroups/db {"location":"eastus2"}
 > wait 1m
 `)
@@ -247,7 +247,7 @@ func (s specTest) createInAzure(spec endpoint.Spec) {
 	_, err = s.client.Azure().BeginCreatePrivateEndpoint(s.t.Context(), spec.ID(), privatelink.PrivateEndpointParameters{
 		Location: "eastus2", SubnetID: spec.SubnetID, Service: service, RequestMessage: spec.RequestMessage,
 		PrivateIPAddress: spec.PrivateIPAddress, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName,
-		Tags: spec.Tags, ApplicationSecurityGroupIDs: spec.ApplicationSecurityGroupIDs,
+		Tags: spec.Tags, ApplicationSecurityGroupIDs: spec.ApplicationSecurityGroupIDs, ConnectionName: "from-terraform",
 	}, nil)
 	s.require(err)
 	time.Sleep(time.Hour)

@@ -28,10 +28,11 @@ var brokenStates = map[string]func(s specTest, spec endpoint.Spec) endpoint.Spec
 		s.createInAzure(spec)
 		return spec
 	},
-	"acceptance failed": func(s specTest, spec endpoint.Spec) endpoint.Spec {
-		s.require(s.sim.FailNextAcceptance(spec.NodeGroup.Cluster, "internal error"))
+	"acceptance failed": failAcceptance,
+	"re-created after a failed acceptance": func(s specTest, spec endpoint.Spec) endpoint.Spec {
+		failAcceptance(s, spec)
+		s.play("> wait 1h\n" + deleteOrdersInAzure)
 		s.createInAzure(spec)
-		s.register(spec.PrivateIPAddress)
 		return spec
 	},
 	"wrong address": func(s specTest, spec endpoint.Spec) endpoint.Spec {
@@ -65,14 +66,23 @@ var brokenStates = map[string]func(s specTest, spec endpoint.Spec) endpoint.Spec
 		return spec
 	},
 	"cluster re-created": func(s specTest, spec endpoint.Spec) endpoint.Spec {
+		s.createInAzure(spec)
 		s.connect(spec)
 		spec.NodeGroup = s.recreateCluster()
 		return spec
 	},
 }
 
+func failAcceptance(s specTest, spec endpoint.Spec) endpoint.Spec {
+	s.require(s.sim.FailNextAcceptance(spec.NodeGroup.Cluster, "internal error"))
+	s.createInAzure(spec)
+	s.register(spec.PrivateIPAddress)
+	return spec
+}
+
 func breakWith(steps string) func(specTest, endpoint.Spec) endpoint.Spec {
 	return func(s specTest, spec endpoint.Spec) endpoint.Spec {
+		s.createInAzure(spec)
 		s.connect(spec)
 		s.play(steps)
 		return spec
@@ -133,15 +143,20 @@ func forEachBrokenState(t *testing.T, test func(s specTest, state string, fixed 
 func TestSuggestedCommandFixesEachBrokenState(t *testing.T) {
 	t.Parallel()
 	forEachBrokenState(t, func(s specTest, state string, fixed endpoint.Spec) {
-		suggestion := s.suggestion("inspect orders")
+		before, advice := s.currentIdentity(), s.play("> inspect orders\n")
+		suggestion := s.suggestion("status orders")
+		if args, found := strings.CutPrefix(suggestion, "tidbprivatelink inspect"); found {
+			suggestion = s.suggestion("inspect" + args)
+		}
+		s.equal(suggestion, s.suggestion("inspect orders"))
+		s.wantAgreement(s.remedy(fixed), suggestion)
 		if state != "never accepted" && state != "creation failed" { // connect fixes these itself
 			s.equal(suggestion, s.suggestion("plan orders"))
 			s.equal(suggestion, s.suggestion("connect orders"))
 		}
 		s.play("> profile\n") // the command must not depend on a default
 		s.paste(suggestion)
-		s.wantWorking(fixed)
-		s.equal(1, len(s.sim.Snapshot().Connections))
+		s.wantRepaired(fixed, before, advice)
 	})
 }
 

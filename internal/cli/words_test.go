@@ -66,13 +66,16 @@ func TestWordsOfCommands(t *testing.T) {
 	t.Parallel()
 	m, _, _ := machineFor(nil, "")
 	root := newRoot(&base.App{Machine: m})
-	const advice endpoint.Advice = "delete it[ with {Client.Disconnect}], then create it again[, or set {Spec.MaxReplacements} to do this automatically]"
-	for command, end := range map[string]string{"connect": ", or set --max-replacements to do this automatically", "fleet": ", or set maxReplacements in the fleet file to do this automatically", "status": ""} {
+	const advice endpoint.Advice = "replace it[ with {Spec.MaxReplacements}]"
+	for command, end := range map[string]string{
+		"connect": " with --max-replacements", "fleet": " with maxReplacements in the fleet file",
+		"status": " with the command that tidbprivatelink inspect prints", "inspect": "",
+	} {
 		c, _, err := root.Find([]string{command})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := advice.In(base.WordsOf(c)), "delete it with tidbprivatelink disconnect, then create it again"+end; got != want {
+		if got, want := advice.In(base.WordsOf(c)), "replace it"+end; got != want {
 			t.Errorf("%s says %q, want %q", command, got, want)
 		}
 	}

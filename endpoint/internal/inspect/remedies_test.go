@@ -40,7 +40,18 @@ func disconnect(t *testing.T, w *fixture.Site) {
 	fixture.Check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
 }
 
-func anew(t *testing.T, w *fixture.Site) { disconnect(t, w); connect(t, w) }
+// underAnotherName connects a second endpoint, which gets the address. It then deletes the first, because the
+// test expects one endpoint.
+func underAnotherName(address string) func(*testing.T, *fixture.Site) {
+	return func(t *testing.T, w *fixture.Site) {
+		first := w.MinimalSpec()
+		first.NodeGroup.Cluster = w.Cluster.ClusterID
+		w.Spec.EndpointID.Name = "another"
+		connect(t, w)
+		fixture.Check(t, w.Client.Disconnect(t.Context(), first, nil))
+		w.Machine.Addresses = []string{address}
+	}
+}
 
 func await(d time.Duration) func(*testing.T, *fixture.Site) {
 	return func(*testing.T, *fixture.Site) { time.Sleep(d) }
@@ -62,8 +73,6 @@ func deleteCluster(t *testing.T, w *fixture.Site, wait bool) {
 	}
 }
 
-const bothSides = "delete the endpoint from both clouds with Client.Disconnect, then create it again with Client.Connect"
-
 func brokenSituations() map[string]broken {
 	created := simulator.Cluster{JustCreated: true}
 	one := func(cause endpoint.CheckName, found, remedy string, follow func(*testing.T, *fixture.Site)) []advice {
@@ -72,7 +81,7 @@ func brokenSituations() map[string]broken {
 	unreachable := os.ErrDeadlineExceeded
 	return map[string]broken{
 		"service creating": {created, func(t *testing.T, w *fixture.Site) { time.Sleep(3 * time.Minute) },
-			one(endpoint.CheckNameService, "Creating", "(use EndpointService.WaitUntilActive or Client.Connect)", connect), false},
+			one(endpoint.CheckNameService, "Creating", "(use EndpointService.WaitUntilActive)", connect), false},
 		"service creating too long": {created, func(t *testing.T, w *fixture.Site) {
 			fixture.Check(t, w.Sim.HoldService(w.Cluster.ClusterID))
 			time.Sleep(7 * time.Minute)
@@ -80,7 +89,7 @@ func brokenSituations() map[string]broken {
 		"service failed": {created, func(t *testing.T, w *fixture.Site) { fixture.Check(t, w.Sim.FailService(w.Cluster.ClusterID)) },
 			one(endpoint.CheckNameService, "Failed", "submit a TiDB Cloud support ticket for cluster", support), false},
 		"cluster deleting": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); deleteCluster(t, w, false) },
-			one(endpoint.CheckNameCluster, "DELETING", "use another cluster; delete what is left of this endpoint with Client.Disconnect", disconnect), true},
+			one(endpoint.CheckNameCluster, "DELETING", "this cluster is being deleted. Delete what is left of the endpoint with Client.Disconnect", disconnect), true},
 		"cluster deleted": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); deleteCluster(t, w, true) },
 			one(endpoint.CheckNameCluster, "does not exist or is not visible", "if the cluster was deleted, delete what is left of the endpoint with Client.Disconnect", disconnect), true},
 		"cluster deleted, nothing there": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { deleteCluster(t, w, true) },
@@ -108,49 +117,59 @@ func brokenSituations() map[string]broken {
 		"no endpoint": {simulator.Cluster{}, func(*testing.T, *fixture.Site) {},
 			one(endpoint.CheckNameProvisioned, "there is no such private endpoint", "create the private endpoint with Client.Connect", connect), false},
 		"not registered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t) },
-			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint with Endpoint.Accept", connect), false},
+			one(endpoint.CheckNameActive, "Not registered", "accept the endpoint with Endpoint.Accept", accept), false},
 		"discovered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); time.Sleep(time.Hour) },
-			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint with Endpoint.Accept", connect), false},
+			one(endpoint.CheckNameActive, "Discovered", "accept the endpoint with Endpoint.Accept", accept), false},
 		"pending": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.Accept(t, w); time.Sleep(time.Minute) },
 			one(endpoint.CheckNameActive, "Pending", "wait until the endpoint is Active (use Endpoint.WaitUntilActive or Client.Connect). Activation takes about 5 minutes after the endpoint is accepted", await(6*time.Minute)), false},
 		"failed": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			fixture.Check(t, w.Sim.FailNextAcceptance(w.Cluster.ClusterID, "no ip"))
 			fixture.Accept(t, w)
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed: no ip", bothSides, anew), false},
+		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed: no ip", replaceIt, replace), false},
 		"rejected": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			w.Create(t)
 			fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), "unknown caller"))
-		}, one(endpoint.CheckNameConnection, "Rejected: unknown caller", bothSides, anew), false},
+		}, one(endpoint.CheckNameConnection, "Rejected: unknown caller", replaceIt, replace), false},
 		"rejected while it is accepted": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			fixture.Accept(t, w)
 			fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), "unknown caller"))
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed", bothSides, anew), false},
+		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed", replaceIt, replace), false},
 		"disconnected": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.Check(t, w.Connect(t).Unregister(t.Context(), nil)) },
-			one(endpoint.CheckNameConnection, "Disconnected", bothSides, anew), false},
+			one(endpoint.CheckNameConnection, "Disconnected", replaceIt, replace), false},
 		"disconnected behind TiDB Cloud's back": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			w.Connect(t)
 			fixture.Check(t, w.Sim.DisconnectConnection(w.Spec.EndpointID.String()))
 			w.Machine.LookupErr = unreachable
 		}, []advice{
-			{endpoint.CheckNameConnection, "Disconnected", bothSides, func(t *testing.T, w *fixture.Site) { anew(t, w); w.Machine = fixture.NearMachine() }},
+			{endpoint.CheckNameConnection, "Disconnected", replaceIt, func(t *testing.T, w *fixture.Site) { replace(t, w); w.Machine = fixture.NearMachine() }},
 		}, false},
 		"re-created by this package": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.DeleteInAzure(t, true); w.Create(t) },
-			one(endpoint.CheckNameConnection, "replaced after it was registered", "delete the old registration in TiDB Cloud with Endpoint.Unregister, then accept", func(t *testing.T, w *fixture.Site) {
-				fixture.Check(t, w.Existing(t).Unregister(t.Context(), nil))
-				connect(t, w)
-			}), false},
+			one(endpoint.CheckNameConnection, "replaced after it was registered", reregisterIt, reregister), false},
+		"re-created with a new address": {simulator.Cluster{}, recreateWithNewAddress,
+			one(endpoint.CheckNameConnection, "replaced after it was registered", "replace only its old registration (use Spec.MaxReplacements)", replace), false},
+		"re-created after a failure": {simulator.Cluster{}, recreateAfterFailure,
+			one(endpoint.CheckNameActive, "with the status Failed", "with Endpoint.Reject, then accept the endpoint", rejectAndAccept), false},
+		"stale read shows Pending": {simulator.Cluster{}, staleRead(5 * time.Minute),
+			one(endpoint.CheckNameConnection, "Pending, while", "check again in a few minutes", await(3*time.Minute)), false},
+		"stale read shows Gone": {simulator.Cluster{}, staleRead(6 * time.Minute),
+			one(endpoint.CheckNameProvisioned, "no such private endpoint", "check again in a minute", await(3*time.Minute)), false},
+		"former cluster deleted": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
+			w.Connect(t)
+			deleteCluster(t, w, true)
+			w.UseAnotherCluster("azure-eastus2")
+		}, one(endpoint.CheckNameTarget, "carries no traffic", "with that cluster's ID, then connect it again with all its settings", moveFromDeletedCluster), false},
 		"active here, Pending in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Recreate(t); w.Restart(t) }, []advice{
-			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "check again in a minute", await(time.Minute)},
-			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "If the problem persists, the private endpoint was replaced. In that case, " + bothSides, anew},
+			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", "check again in a few minutes", await(3 * time.Minute)},
+			{endpoint.CheckNameConnection, "Pending, while TiDB Cloud shows the endpoint as Active", reregisterIt, reregister},
 		}, false},
 		"deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.DeleteInAzure(t, true) }, []advice{
 			{endpoint.CheckNameProvisioned, "there is no such private endpoint, but TiDB Cloud shows it as Active", "check again in a minute", await(time.Minute)},
-			{endpoint.CheckNameProvisioned, "there is no such private endpoint", "If the private endpoint is still missing, " + bothSides, anew},
+			{endpoint.CheckNameProvisioned, "there is no such private endpoint", "If the private endpoint is still missing, " + replaceIt, replace},
 		}, false},
 		"being deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.DeleteInAzure(t, false) },
-			one(endpoint.CheckNameProvisioned, "Deleting, while TiDB Cloud shows the endpoint as Active", bothSides, anew), false},
+			one(endpoint.CheckNameProvisioned, "Deleting, while TiDB Cloud shows the endpoint as Active", "is deleted, then "+replaceIt, waitAndReplace), false},
 		"being deleted in Azure, not registered": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); w.DeleteInAzure(t, false) },
 			one(endpoint.CheckNameProvisioned, "Deleting", "create it again if you need it; Client.Connect does both", connect), false},
 		"being created": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.PartlyConnected()["being created"](t, w.Clouds) },
@@ -162,28 +181,15 @@ func brokenSituations() map[string]broken {
 			time.Sleep(5 * time.Minute)
 		}, one(endpoint.CheckNameProvisioned, "Failed", "to repair the private endpoint; Client.Connect does this", connect), false},
 		"being unregistered": {simulator.Cluster{}, fixture.BeginUnregister,
-			one(endpoint.CheckNameActive, "the endpoint is being deleted from this node group", bothSides, anew), false},
+			one(endpoint.CheckNameActive, "the endpoint is being deleted from this node group", "the registration, then "+replaceIt, waitAndReplace), false},
 		"being unregistered, deleted in Azure": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.BeginUnregister(t, w); w.DeleteInAzure(t, false) },
-			one(endpoint.CheckNameActive, "the endpoint is being deleted from this node group", bothSides, anew), false},
+			one(endpoint.CheckNameActive, "the endpoint is being deleted from this node group", "Client.Connect does both", connect), false},
 		"registered elsewhere, that one is meant": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.UseAnotherCluster("azure-eastus2") },
-			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "specify that node group with Spec.NodeGroup", func(t *testing.T, w *fixture.Site) { w.Spec.NodeGroup.Cluster = w.Cluster.ClusterID }), false},
+			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", checkTarget, func(t *testing.T, w *fixture.Site) { w.Spec.NodeGroup.Cluster = w.Cluster.ClusterID }), false},
 		"registered elsewhere, this one is meant": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.UseAnotherCluster("azure-eastus2") },
-			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "if the endpoint is not needed in that node group, delete the endpoint with Client.Disconnect", func(t *testing.T, w *fixture.Site) {
-				here := w.Spec
-				w.Spec.NodeGroup.Cluster = w.Cluster.ClusterID
-				disconnect(t, w)
-				w.Spec = here
-				connect(t, w)
-			}), false},
+			one(endpoint.CheckNameElsewhere, "it is Active at clusters/", "If they are correct, create a private endpoint under another name", underAnotherName("10.0.0.5")), false},
 		"wrong target": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Create(t); w.UseAnotherCluster("azure-eastus2") },
-			one(endpoint.CheckNameTarget, "it connects to ", "under another name with Client.Connect, or correct the node group", func(t *testing.T, w *fixture.Site) {
-				disconnectOld := w.Spec
-				disconnectOld.NodeGroup.Cluster = w.Cluster.ClusterID
-				w.Spec.EndpointID.Name = "another"
-				connect(t, w)
-				fixture.Check(t, w.Client.Disconnect(t.Context(), disconnectOld, nil))
-				w.Machine.Addresses = []string{"10.0.0.5"}
-			}), false},
+			one(endpoint.CheckNameTarget, "it connects to ", checkTarget, underAnotherName("10.0.0.5")), false},
 		"wrong region": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			parameters := w.Parameters(t)
 			subnet, err := privatelink.ParseSubnetID(w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "far", Location: "japaneast"}))
@@ -193,17 +199,14 @@ func brokenSituations() map[string]broken {
 			fixture.Check(t, err)
 			_, err = poller.PollUntilDone(t.Context(), nil)
 			fixture.Check(t, err)
-		}, one(endpoint.CheckNameRegion, "the endpoint is in japaneast, but the cluster is in eastus2", "its current subnet or omit the subnet), then create it again with Client.Connect in a virtual network in eastus2", func(t *testing.T, w *fixture.Site) {
-			fixture.Check(t, w.Client.Disconnect(t.Context(), w.MinimalSpec(), nil))
-			connect(t, w)
-		}), false},
+		}, one(endpoint.CheckNameRegion, "the endpoint is in japaneast, but the cluster is in eastus2", "under another name, in a virtual network in eastus2", underAnotherName("10.0.0.4")), false},
 		"wrong registered address": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			ep := w.Create(t)
 			_, err := w.TiDB.CreatePrivateEndpointConnection(t.Context(), w.Cluster.ClusterID, w.Cluster.NodeGroupID, registration(ep, "10.0.0.9"), nil)
 			fixture.Check(t, err)
 			time.Sleep(10 * time.Minute)
 			w.Machine.Addresses = []string{"10.0.0.9"}
-		}, one(endpoint.CheckNamePrivateIPAddress, "TiDB Cloud has registered 10.0.0.9, but the endpoint has 10.0.0.4", bothSides, func(t *testing.T, w *fixture.Site) { anew(t, w); w.Machine = fixture.NearMachine() }), false},
+		}, one(endpoint.CheckNamePrivateIPAddress, "TiDB Cloud has registered 10.0.0.9, but the endpoint has 10.0.0.4", replaceIt, func(t *testing.T, w *fixture.Site) { replace(t, w); w.Machine = fixture.NearMachine() }), false},
 		"no such host": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Machine.Addresses = nil },
 			one(endpoint.CheckNameHostName, "no DNS record was found", "check for a private DNS zone that hides the record", func(t *testing.T, w *fixture.Site) { w.Machine = fixture.NearMachine() }), false},
 		"host resolves elsewhere": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Machine.Addresses = []string{"10.9.9.9"} },
@@ -222,11 +225,14 @@ func TestInspectRemediesLeadOut(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := &fixture.Site{Machine: fixture.NearMachine()}
-				w.Clouds = fixture.New(t, fixture.Options{Cluster: test.cluster, Transport: w.Transport})
+				w.Clouds = fixture.New(t, fixture.Options{Cluster: test.cluster, Transport: w.Transport, Record: true, Backend: closingServer})
+				w.Spec.Tags = map[string]string{"team": "shop"}
 				test.prepare(t, w)
+				wantOnlyAdvisedLosses, advised := watchLosses(t, w), ""
 				for _, advice := range test.way {
 					got := inspectFrom(t, w.Clouds, w.Machine)
 					wantAdvice(t, w, got, advice)
+					advised += got.Err().Error()
 					wantNoConnectionString(t, w)
 					if advice.follow != nil {
 						advice.follow(t, w)
@@ -237,6 +243,7 @@ func TestInspectRemediesLeadOut(t *testing.T) {
 					return
 				}
 				w.WantConnected(t)
+				wantOnlyAdvisedLosses(advised)
 				if got := inspectFrom(t, w.Clouds, w.Machine); !got.ControlPlanesReady() || !got.Reachable() || len(fixture.NotPassed(got)) != 0 {
 					t.Errorf("at the end\n%v", got)
 				}
@@ -309,7 +316,7 @@ func TestInspectSaysWhenToCallSupport(t *testing.T) {
 		patience    string
 	}{
 		"pending":  {"PENDING", "Pending", "wait until the endpoint is Active"},
-		"deleting": {"DELETING", "Deleting", "delete the endpoint from both clouds"},
+		"deleting": {"DELETING", "Deleting", "wait until TiDB Cloud has deleted the registration"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -190,7 +190,7 @@ func TestRemedyForRecreatedEndpointWorks(t *testing.T) {
 				time.Sleep(delay) // until the cluster is visible
 				ep := prepare(t, w)
 				err := fixture.Activate(t.Context(), ep)
-				if !errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), "with Endpoint.Unregister, then accept the endpoint again") {
+				if !errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), reregisterIt) {
 					t.Fatalf("got %v, want ErrUnusable with the remedy", err)
 				}
 				fixture.Check(t, ep.Unregister(t.Context(), nil))

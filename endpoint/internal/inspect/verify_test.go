@@ -58,7 +58,7 @@ func TestVerify(t *testing.T) {
 			want{endpoint.CheckNamePrivateIPAddress: failed, endpoint.CheckNameTiDBCloud: failed}, "is not a valid IP address"},
 		"another cluster, same region": {func(t *testing.T, w *fixture.Clouds, in *typed) {
 			w.Spec.NodeGroup.Cluster = w.Sim.AddCluster(simulator.Cluster{}).ClusterID
-		}, want{endpoint.CheckNameTarget: failed, endpoint.CheckNameConnection: skipped, endpoint.CheckNameTiDBCloud: failed}, "create a private endpoint for /subscriptions/"},
+		}, want{endpoint.CheckNameTarget: failed, endpoint.CheckNameConnection: skipped, endpoint.CheckNameTiDBCloud: failed}, "check the cluster and the node group"},
 		"registered with another cluster, other region, wrong address": {func(t *testing.T, w *fixture.Clouds, in *typed) {
 			w.Connect(t)
 			w.Spec.NodeGroup.Cluster = w.Sim.AddCluster(simulator.Cluster{RegionID: "azure-japaneast"}).ClusterID
@@ -72,7 +72,7 @@ func TestVerify(t *testing.T) {
 				{"name":"c","properties":{"privateLinkServiceId":"`+w.Cluster.ServiceID+`"}}]}}`)
 			time.Sleep(time.Minute)
 			in.resourceID, in.address = w.Spec.EndpointID.String(), "10.9.0.4"
-		}, want{endpoint.CheckNameRegion: failed, endpoint.CheckNameTiDBCloud: failed}, "the endpoint is in japaneast, but the cluster is in eastus2; delete the endpoint from both clouds with Client.Disconnect"},
+		}, want{endpoint.CheckNameRegion: failed, endpoint.CheckNameTiDBCloud: failed}, "the endpoint is in japaneast, but the cluster is in eastus2; create a private endpoint under another name"},
 		"just being deleted from another cluster": {func(t *testing.T, w *fixture.Clouds, in *typed) {
 			connection := w.Connect(t).Snapshot().Connection
 			if _, err := w.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), connection.NodeGroup.Cluster, connection.NodeGroup.ID, connection.ID, nil); err != nil {

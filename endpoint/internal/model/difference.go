@@ -20,13 +20,12 @@ type difference struct {
 func (s EndpointSnapshot) fromService(service ServiceSnapshot, targets bool) (differences []difference) {
 	if s.RegionDiffers(service) {
 		differences = append(differences,
-			difference{"region", s.Region, service.Region + ", the cluster's region", "create a private endpoint in " + failure.Text(service.Region)})
+			difference{"region", s.Region, service.Region + ", the cluster's region", remedyRegion(service)})
 	}
 	if service.Identified() && !targets {
-		target := difference{"target", s.ServiceID, service.ResourceID, "create another private endpoint for this cluster, or delete the existing endpoint"}
+		target := difference{"target", s.ServiceID, service.ResourceID, s.RemedyOtherService()}
 		if Dead(s.ConnectionStatus) {
 			target.want += "; " + NoTraffic(s.ConnectionStatus)
-			target.remedy = RemedyFormerCluster
 		}
 		differences = append(differences, target)
 	}
@@ -37,10 +36,6 @@ func (s EndpointSnapshot) fromService(service ServiceSnapshot, targets bool) (di
 func NoTraffic(status privatelink.ConnectionStatus) string {
 	return "the endpoint is " + string(status) + " and carries no traffic"
 }
-
-// RemedyFormerCluster is the remedy for an endpoint with a dead connection to another service.
-const RemedyFormerCluster failure.Advice = "check the cluster and the node group. If the endpoint's cluster was deleted or re-created, " +
-	"delete the endpoint and connect it again[. To delete it, {Client.Disconnect} needs the former cluster's ID]"
 
 // RegionDiffers reports whether the endpoint is known to be in another region than the service.
 func (s EndpointSnapshot) RegionDiffers(service ServiceSnapshot) bool {

@@ -122,7 +122,7 @@ func TestAcceptRefuses(t *testing.T) {
 			if err := ep.Delete(t.Context(), nil); err != nil {
 				t.Fatal(err)
 			}
-		}, "create the endpoint with Client.Connect", endpoint.ErrNotFound},
+		}, "create the private endpoint with Client.Connect", endpoint.ErrNotFound},
 		"gone behind TiDB Cloud's back": {func(t *testing.T, w *fixture.Clouds, ep *endpoint.Endpoint) {
 			w.Connect(t)
 			poller, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)

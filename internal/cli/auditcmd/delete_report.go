@@ -82,6 +82,8 @@ func (r deletionReport) clouds(f endpoint.Finding) []endpoint.Origin {
 func (r deletionReport) explanation(result endpoint.DeleteFindingsResult) string {
 	f := result.Finding
 	switch {
+	case len(r.clouds(f)) == 0 && result.HostNameUse != "": // one warning has the remedy for all of these
+		return "skipped because " + r.hostUse(result)
 	case len(r.clouds(f)) == 0:
 		return "skipped because " + result.Skipped + "; " + f.Remedy
 	case result.Skipped != "" && !result.Deleted.PrivateEndpoint:
@@ -89,9 +91,21 @@ func (r deletionReport) explanation(result endpoint.DeleteFindingsResult) string
 	case result.Skipped != "":
 		return "the private endpoint was deleted, but the registration remains because " + result.Skipped
 	case result.HostNameUse != "":
-		return "the registration remains in TiDB Cloud, because its host name " + f.Connection.Host + " " + result.HostNameUse
+		return "the registration remains in TiDB Cloud, because " + r.hostUse(result)
 	}
 	return ""
+}
+
+// maxDetailed is the number of results above which all spared registrations share one explanation. The command
+// that deletes them lists each host name.
+const maxDetailed = 3
+
+// hostUse returns why a registration is spared.
+func (r deletionReport) hostUse(result endpoint.DeleteFindingsResult) string {
+	if len(r.results) > maxDetailed {
+		return "the host name may still work"
+	}
+	return "its host name " + result.Finding.Connection.Host + " " + result.HostNameUse
 }
 
 func (r deletionReport) document() *output.Document {

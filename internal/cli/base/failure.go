@@ -57,10 +57,12 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 	if a.live && a.Getenv(EnvNoColor) == "" {
 		label = "\x1b[31m" + label + "\x1b[0m"
 	}
-	for _, one := range reported(words, err, code) {
+	problems := reported(words, err, code)
+	for i, one := range problems {
 		p := words.Problem(one)
 		_, _ = fmt.Fprintf(a.Log, "%s %s\n", label, plainLines(p.Text))
-		if p.Remedy != "" {
+		sharedWithNext := i+1 < len(problems) && words.Problem(problems[i+1]).Remedy == p.Remedy
+		if p.Remedy != "" && !sharedWithNext {
 			_, _ = fmt.Fprintf(a.Log, "  Remedy: %s\n", plainLines(p.Remedy))
 		}
 	}
@@ -146,7 +148,8 @@ func withoutTimeout(args []string) (kept []string) {
 }
 
 // WordsOf returns the names that remedies use for a command. It omits the settings that the command
-// has no flag for, and TermRefresh, because every command reads the endpoint again.
+// has no flag for, and TermRefresh, because every command reads the endpoint again. TermUnregister gets its
+// command only when the endpoint is known.
 func WordsOf(c *cobra.Command) problem.Words {
 	w := problem.Words{
 		endpoint.TermConnect:          problem.Program + " connect",
@@ -156,18 +159,22 @@ func WordsOf(c *cobra.Command) problem.Words {
 		endpoint.TermInspect:          problem.Program + " inspect",
 		endpoint.TermAwaitService:     problem.Program + " service --wait",
 		endpoint.TermAwaitEndpoint:    problem.Program + " status ENDPOINT --wait",
-		endpoint.TermUnregister:       "the Networking page of the TiDB Cloud console",
+		endpoint.TermMaxReplacements:  "the command that " + problem.Program + " inspect prints",
 		endpoint.TermDeleteInAzure:    "az network private-endpoint delete",
 		endpoint.TermAgain:            "run the same command again",
 		endpoint.TermFailFast:         "--fail-fast",
 		endpoint.TermAzureAddress:     EnvResourceManager,
 		endpoint.TermTiDBCloudAddress: EnvTiDBCloud,
 	}
-	if c.Name() == "fleet" {
+	switch c.Name() {
+	case "fleet":
 		maps.Copy(w, FleetWords())
-	}
-	if c.Name() == "audit" {
+	case "audit":
 		w[endpoint.TermHostNamesUnused] = "--delete, --endpoint and --host-names-unused"
+		w[endpoint.TermUnregister] = "--delete"
+	case "inspect": // it prints the complete command
+		delete(w, endpoint.TermInspect)
+		delete(w, endpoint.TermMaxReplacements)
 	}
 	if c.Flags().Lookup("node-group") != nil {
 		w[endpoint.TermNodeGroup] = "--cluster and --node-group"

@@ -16,6 +16,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
@@ -70,27 +71,32 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	if err != nil {
 		return nil, err
 	}
+	next := suggest.New(a, s)
+	next.NameDeletions(report.Service, report.Endpoint)
 	if err := failedChecks(s, report); err != nil {
+		a.Suggestion.Hint = next.HintAfterChecks(report.Service, report.Endpoint)
 		return nil, err
 	}
 	if s.NoAzure {
-		o.warnOfUnchecked(ctx, a, s, report)
+		o.warnOfUnchecked(ctx, s, next, report)
 	}
 	if o.dryRun {
 		return o.plan(ctx, s, report, found.RequestMessage)
 	}
 	announce(s, report.Endpoint, found.RequestMessage)
-	if err := ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: o.ip}); err != nil {
-		return nil, err
+	if err = ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: o.ip}); err == nil {
+		err = ep.WaitUntilActive(ctx, nil)
 	}
-	if err := ep.WaitUntilActive(ctx, nil); err != nil {
+	a.Suggestion.Hint = next.HintAfterChecks(report.Service, ep.Snapshot())
+	if err != nil {
 		return nil, err
 	}
 	service := s.ConnectedService(ctx, found.Service.NodeGroup, ep.Snapshot())
 	d := views.EndpointDocument(service, ep.Snapshot())
 	switch d.Warnings = views.OutageWarning(service, ep.Snapshot()); {
 	case s.NoAzure:
-		d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " + commandFor(a, "connection-string", report) + "\n"
+		d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " +
+			next.Command("connection-string", report.Endpoint.ID, report.Service.NodeGroup) + "\n"
 	case d.Warnings == nil:
 		d.Next = opening(ctx, a.Machine, ep)
 	}
@@ -119,14 +125,19 @@ func (o acceptOptions) find(ctx context.Context, s *session.Session, text string
 }
 
 // warnOfUnchecked warns about the mistakes that only Azure could rule out.
-func (o acceptOptions) warnOfUnchecked(ctx context.Context, a *base.App, s *session.Session, report *endpoint.Report) {
+func (o acceptOptions) warnOfUnchecked(ctx context.Context, s *session.Session, next suggest.Suggester, report *endpoint.Report) {
 	warnOfSharedAddress(ctx, s, report, o.ip)
-	if status := report.Endpoint.Connection.Status; !status.Acceptable() {
-		s.Warn(fmt.Sprintf("the endpoint is already registered (%s), so there is nothing to accept. If its owner has re-created it in Azure, "+
-			"the registration is obsolete. To delete the registration, run: %s", status, commandFor(a, "disconnect", report)))
+	status := report.Endpoint.Connection.Status
+	if status.Acceptable() {
+		s.Warn(fmt.Sprintf("if %s is not the endpoint's IP address, the host name will resolve to another resource or to nothing, and the endpoint must be re-created", o.ip))
 		return
 	}
-	s.Warn(fmt.Sprintf("if %s is not the endpoint's IP address, the host name will resolve to another resource or to nothing, and the endpoint must be re-created", o.ip))
+	warning := fmt.Sprintf("the endpoint is already registered (%s), so there is nothing to accept", status)
+	if status == endpoint.StatusActive {
+		warning += ". If its owner has re-created it and confirms that its connection stays Pending in Azure, delete the old registration and accept again. " +
+			"That ends the host name and any open connections. To delete the registration, run: " + next.Command("disconnect", report.Endpoint.ID, report.Service.NodeGroup)
+	}
+	s.Warn(warning)
 }
 
 // announce shows a person which request is about to be accepted or rejected without a prompt.

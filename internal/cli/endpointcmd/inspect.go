@@ -80,12 +80,13 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 			}
 			d, err := checked(s, report, err)
 			if d != nil {
-				a.Suggestion = suggest.New(a, s).WithFlags(w).AfterInspect(ctx, spec, report)
+				next := suggest.New(a, s).WithFlags(w)
+				a.Suggestion = next.AfterInspect(ctx, spec, report)
 				view := d.Data.(views.Report)
 				view.Command = a.Suggestion.Command
 				d.Data = view
-				if view.Command != "" && report.State == endpoint.StateDiscovered { // scripts keep getting connect
-					a.Suggestion = suggestAccept(a, report, w.IP)
+				if view.Command != "" && suggest.Acceptable(report.Service, report.Endpoint) { // scripts keep getting connect
+					a.Suggestion = suggestAccept(next, report, w.IP)
 				}
 				d.Warnings = views.NoAddressWarning(report.Endpoint.Connection)
 			}

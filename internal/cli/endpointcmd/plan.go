@@ -35,6 +35,7 @@ func planConnect(ctx context.Context, a *base.App, s *session.Session, spec endp
 	}
 	if len(p.Actions) == 0 {
 		p.Warnings = append(p.Warnings, views.OutageWarning(p.Service, p.Endpoint)...)
+		a.Suggestion.Hint = suggest.New(a, s).HintAfterChecks(p.Service, p.Endpoint)
 	}
 	target := TargetOf(ctx, s, spec, p)
 	d, err := planDocument(p, target)

@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
@@ -82,13 +83,17 @@ func (o verifyOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	status := report.Endpoint.Connection.Status
+	next := suggest.New(a, s)
+	next.NameDeletions(report.Service, report.Endpoint)
+	a.Suggestion.Hint = next.HintAfterChecks(report.Service, report.Endpoint)
 	if report.OK() && status.Acceptable() {
-		a.Suggestion = suggestAccept(a, report, o.ip)
+		a.Suggestion = suggestAccept(next, report, o.ip)
 	}
 	if s.NoAzure {
 		warnOfSharedAddress(ctx, s, report, o.ip)
 	}
 	d, err := checked(s, report, nil)
+	d.Whole = s.NoAzure && !report.OK() // a remedy can contain a command, whose resource ID must not be shortened
 	if views.AwaitsDecision(status) {
 		views.ShowRequest(d, report.Endpoint, requestMessage(ctx, s, report.Endpoint))
 	}
@@ -132,20 +137,10 @@ func (o verifyOptions) verify(ctx context.Context, s *session.Session, text stri
 }
 
 // suggestAccept returns the command that accepts the endpoint of a report.
-func suggestAccept(a *base.App, report *endpoint.Report, ip string) base.Suggestion {
+func suggestAccept(next suggest.Suggester, report *endpoint.Report, ip string) base.Suggestion {
 	var flags []string
 	if ip != "" {
 		flags = []string{"--ip", failure.PastedAddress(ip)}
 	}
-	return base.Suggestion{Purpose: "To accept the endpoint", Command: commandFor(a, "accept", report, flags...)}
-}
-
-// commandFor returns a command line for the endpoint of a report, which works with the credentials of this run.
-func commandFor(a *base.App, command string, report *endpoint.Report, flags ...string) string {
-	group := report.Service.NodeGroup
-	line := append([]string{command, report.ResourceID, "--cluster", group.Cluster, "--node-group", group.ID}, flags...)
-	if a.NoAzure {
-		line = append(line, "--no-azure")
-	}
-	return problem.CommandLine(append(line, a.RepeatedFlags()...))
+	return base.Suggestion{Purpose: "To accept the endpoint", Command: next.Command("accept", report.Endpoint.ID, report.Service.NodeGroup, flags...)}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/views"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -109,8 +110,14 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	service, e := found.Service, found.Endpoint.Snapshot()
 	d := views.EndpointDocument(service, e)
 	views.ShowRequest(d, e, found.RequestMessage)
+	next := suggest.New(a, s)
+	next.NameDeletions(service, e)
+	d.Next = next.Hint(service, e)
 	if endpoint.StateOf(service, e) == endpoint.StateOtherService {
-		d.Warnings = []string{belongsElsewhere(ctx, a, s, service, e)}
+		warning, hasCommand := belongsElsewhere(ctx, s, next, service, e)
+		if d.Warnings = []string{warning}; hasCommand {
+			d.Next = ""
+		}
 	}
 	if s.NoAzure {
 		d.Warnings = views.PausedWarning(service)
@@ -119,20 +126,22 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 	if reason := views.Outage(service, e); wait && err == nil && reason != "" {
 		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
 	}
+	if err != nil {
+		a.Suggestion.Hint, d.Next = d.Next, "" // the hint follows the error
+	}
 	return d, err
 }
 
 // belongsElsewhere returns a warning about an endpoint that connects to another service than the
 // selected node group's. If TiDB Cloud lists the endpoint, the warning includes the command that
 // shows its state.
-func belongsElsewhere(ctx context.Context, a *base.App, s *session.Session, service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) string {
+func belongsElsewhere(ctx context.Context, s *session.Session, next suggest.Suggester, service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) (_ string, hasCommand bool) {
 	warning := fmt.Sprintf("%s does not connect to node group %s of cluster %s", e.ID.Name, service.NodeGroup.ID, s.ClusterLabel(ctx, service.NodeGroup.Cluster))
 	listed, _ := s.Everywhere(ctx) // the warning is also useful without the other cluster
 	for _, c := range listed {
 		if strings.EqualFold(c.EndpointID, e.ID.String()) && c.NodeGroup != service.NodeGroup {
-			line := append([]string{"status", e.ID.String(), "--cluster", c.NodeGroup.Cluster, "--node-group", c.NodeGroup.ID}, a.RepeatedFlags()...)
-			return fmt.Sprintf("%s. It connects to node group %s of cluster %s. To see the endpoint's state in that node group, run: %s", warning, c.NodeGroup.ID, s.ClusterLabel(ctx, c.NodeGroup.Cluster), problem.CommandLine(line))
+			return fmt.Sprintf("%s. It connects to node group %s of cluster %s. To see the endpoint's state in that node group, run: %s", warning, c.NodeGroup.ID, s.ClusterLabel(ctx, c.NodeGroup.Cluster), next.Command("status", e.ID, c.NodeGroup)), true
 		}
 	}
-	return warning + ". It connects to " + e.ServiceID
+	return warning + ". It connects to " + e.ServiceID, false
 }

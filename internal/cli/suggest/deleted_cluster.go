@@ -45,7 +45,11 @@ func (s Suggester) AfterDisconnect(ctx context.Context, spec endpoint.Spec, err 
 	if err != nil {
 		return base.Suggestion{}
 	}
-	return s.deletion(ctx, found)
+	suggestion := s.deletion(ctx, found)
+	if suggestion.Command != "" {
+		delete(s.session.Words, endpoint.TermDeleteInAzure) // the remedy must not name a second command
+	}
+	return suggestion
 }
 
 // deletion returns the command that deletes an endpoint if its cluster was deleted.

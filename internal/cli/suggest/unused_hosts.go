@@ -32,13 +32,11 @@ func (s Suggester) UnusedHostWarnings(leftovers []Leftover) (warnings []string) 
 		for n < len(leftovers) && len(s.deleteLeftovers(leftovers[:n+1])) <= maxCommandLength {
 			n++
 		}
-		var names []string
-		for _, leftover := range leftovers[:n] {
-			names = append(names, leftover.ID.Name)
-		}
-		warnings = append(warnings, fmt.Sprintf("%s: first check that no application uses the host name, which the next command lists before it prompts; to delete %s, run: %s",
-			strings.Join(names, ", "), problem.Counted(n, "leftover registration"), s.deleteLeftovers(leftovers[:n])))
+		warnings = append(warnings, fmt.Sprintf("to delete %s, run: %s", problem.Counted(n, "leftover registration"), s.deleteLeftovers(leftovers[:n])))
 		leftovers = leftovers[n:]
+	}
+	if len(warnings) > 0 {
+		warnings[0] = "first check that no application uses the host names, which each command lists before it prompts; " + warnings[0]
 	}
 	return warnings
 }

@@ -10,17 +10,18 @@ import (
 // NeedsCleanup reports whether the run may have left registrations that another run would not delete.
 func (r *Run) NeedsCleanup() bool { return len(r.leftovers) > 0 }
 
-// cleanupWarnings returns the warnings about the registrations without a private endpoint.
+// cleanupWarnings returns the warnings about the registrations without a private endpoint. The run's own
+// leftovers come first, because the audit for the others would find them too.
 func (r *Run) cleanupWarnings() (warnings []Warning) {
-	if len(r.deletions.Orphans) > 0 {
-		warnings = append(warnings, r.orphanWarning())
-	}
 	if len(r.leftovers) > 0 {
 		var names []string
 		for _, spec := range r.leftovers {
 			names = append(names, spec.EndpointID.Name)
 		}
 		warnings = append(warnings, Warning{Text: listOf(names) + stillRegistered, Leftovers: r.leftovers})
+	}
+	if len(r.deletions.Orphans) > 0 {
+		warnings = append(warnings, r.orphanWarning())
 	}
 	return warnings
 }

@@ -100,7 +100,7 @@ func (w *chaosWorld) converge() {
 		if err = w.call(); err == nil {
 			return
 		}
-		if errors.Is(err, endpoint.ErrUnusable) || strings.Contains(err.Error(), "from both clouds with Client.Disconnect, then") {
+		if errors.Is(err, endpoint.ErrUnusable) || strings.Contains(err.Error(), "delete only its old registration") {
 			w.cure()
 		}
 		time.Sleep(time.Minute)
