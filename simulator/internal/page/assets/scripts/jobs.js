@@ -1,4 +1,4 @@
-// Deleting, re-creating and accepting endpoints. These actions take several steps or wait for the rate
+// Deleting, re-creating, repairing and accepting endpoints. These actions take several steps or wait for the rate
 // limit, so each is a job that continues whenever the simulator state changes, also after a page reload.
 import { registrations } from './actions.js';
 import { azurePath, call, look, Refusal, send } from './api.js';
@@ -63,7 +63,8 @@ async function planJob(job) {
   const r = find(job.id);
   if (!r) throw new Refusal('The endpoint no longer exists.');
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
-  const steps = job.action === 'accept' ? ['Accept'] : await deletionSteps(r, group);
+  const steps = job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
+  if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
   if (job.action === 're-create') {
     job.definition = await definitionOf(r.id);
     steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.map(() => 'CreateZoneGroup'));
@@ -71,6 +72,13 @@ async function planJob(job) {
   }
   Object.assign(job, { steps, planned: steps.length, registration: r.here ? `${registrations(r.here)}/${r.here.id}` : '', registrations: group ? registrations(group) : '' });
 }
+
+/** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
+const repairSteps = (r) => [
+  ...r.provisioning === 'Failed' ? ['CreateEndpoint', 'WaitForCreation'] : [],
+  ...r.here?.state === 'ACTIVE' || r.here?.state === 'FAILED' ? ['Unregister', 'WaitForUnregistration'] : [],
+  'WaitForDiscovery', 'Accept',
+];
 
 /**
  * deletionSteps returns the steps of the library's plan. Without the library or a cluster, Azure

@@ -13,7 +13,7 @@ import { store } from './store.js';
 /** tones are the groups of states, most urgent first. @type {Record<Tone, string>} */
 export const tones = { bad: 'Broken', wait: 'Not accepted', busy: 'In progress', good: 'Working' };
 /** actionLabels are the states of an endpoint that has a job. @type {Record<import('./store.js').Action, string>} */
-export const actionLabels = { delete: 'Deleting', 're-create': 'Re-creating', accept: 'Accepting' };
+export const actionLabels = { delete: 'Deleting', 're-create': 'Re-creating', repair: 'Repairing', accept: 'Accepting' };
 const order = Object.keys(tones);
 
 /** @param {string | undefined} id */
@@ -99,6 +99,9 @@ function rowOf(e, here, owner) {
   const text = [r.name, resourceGroup, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
   return { ...r, word, tone, why, text, task };
 }
+
+/** repairable reports whether a broken endpoint can be kept, because its connection can still be approved. @param {Row} r */
+export const repairable = (r) => r.tone === 'bad' && r.connection === 'Pending' && Boolean(r.group);
 
 /** clusterName returns a cluster's display name. @param {string | undefined} id */
 export function clusterName(id = '') {

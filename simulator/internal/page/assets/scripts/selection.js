@@ -4,7 +4,7 @@ import { go, within } from './routing.js';
 import { act } from './jobs.js';
 import { Do, Head, Mark } from './components.js';
 import { changed, now, say, store, useStore } from './store.js';
-import { actionLabels, endpoints, many, namesOf, shownBy } from './rows.js';
+import { actionLabels, endpoints, many, namesOf, repairable, shownBy } from './rows.js';
 import { loss } from './verdict.js';
 
 /**
@@ -45,6 +45,10 @@ export function Selection({ at }) {
   if (what === 'accept' && acceptable.length) {
     return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${hidden}
       <${Do} kind="main" more=${cancel()} does=${begin('accept', acceptable)}>Accept ${them}<//>${list}`;
+  }
+  if (what === 'repair') {
+    return html`${head}<h2 class="verdict">Repair ${them}?</h2><p class="cause">Each private endpoint is kept and accepted. An old registration is deleted first, and its host name stops working.</p>${hidden}
+      <${Do} kind="main" more=${cancel()} why=${!rows.every(repairable) && 'Select only endpoints that can be repaired.'} does=${begin('repair', rows)}>Repair ${them}<//>${list}`;
   }
   if (what === 'again' && renewable.length) {
     return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${loss(rows)}</p>${hidden}

@@ -19,7 +19,7 @@ import { call, command, Silence } from './api.js';
  * @typedef {{faults: Fault[], failures: Failure[], settings?: {readLag?: Hindrance, endpointLimit?: Hindrance}}} Faults
  * @typedef {{text: string, bad?: boolean}} Message
  * @typedef {{works: boolean, reason?: string}} Judgment
- * @typedef {'delete' | 're-create' | 'accept'} Action
+ * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
  * @typedef {{id: string, action: Action, target: string, subnetId: string}} Task
  */
 
