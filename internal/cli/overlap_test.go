@@ -77,6 +77,9 @@ func (f *overlappingFleet) follow(r result) {
 		if strings.Contains(command, "--host-names-unused") && (next.code != exit.Done || printedCleanup.MatchString(next.log)) {
 			f.t.Fatalf("%.200s exits with %d, and does not finish the cleanup\n%.3000s", command, next.code, next.log)
 		}
+		if strings.Contains(next.log, "has no finding") || strings.Count(next.log, "no application uses") > 1 {
+			f.t.Errorf("%.200s repeats an earlier command or its instruction\n%.3000s", command, next.log)
+		}
 		f.follow(next)
 	}
 }
@@ -134,6 +137,7 @@ func TestCleanupOfOverlappingNetworks(t *testing.T) {
 		}
 
 		start := time.Now()
+		time.Sleep(time.Minute) // as the warning says
 		f.follow(interrupted)
 		f.follow(f.command(prune))
 		audit := f.command(step{words: strings.Fields("audit --all-clusters")})

@@ -169,6 +169,7 @@ func WordsOf(c *cobra.Command) problem.Words {
 	switch c.Name() {
 	case "fleet":
 		maps.Copy(w, FleetWords())
+		w[endpoint.TermHostNamesUnused] = problem.Program + " audit --host-names-unused"
 	case "audit":
 		w[endpoint.TermHostNamesUnused] = "--delete, --endpoint and --host-names-unused"
 		w[endpoint.TermUnregister] = "--delete"

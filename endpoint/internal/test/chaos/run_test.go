@@ -92,8 +92,8 @@ func (w *chaosWorld) arm(armed bool) {
 	w.armed = armed
 }
 
-// converge calls the verb after the last fault and carries out the remedies that its errors
-// name.
+// converge calls the verb after the last fault and deletes the endpoints that its errors
+// report as broken.
 func (w *chaosWorld) converge() {
 	var err error
 	for range chaosRemedies {
@@ -108,7 +108,7 @@ func (w *chaosWorld) converge() {
 	w.fail("%s fails although all is quiet: %v", w.plan.verb, err)
 }
 
-// cure disconnects an unusable endpoint, as its error says.
+// cure disconnects a broken endpoint, so that the next call creates it again.
 func (w *chaosWorld) cure() {
 	w.kept(func(_ int, spec endpoint.Spec) {
 		if w.truth(spec.EndpointID.String()).healthy() {

@@ -461,7 +461,7 @@ func TestErrorAfterTheLastReplacementDoesNotAskToEnableReplacements(t *testing.T
 			t.Fatalf("got %v after %d deletions, want ErrUnusable after one in each cloud", err, w.deletions())
 		}
 		wantText(t, err, "a higher Spec.MaxReplacements")
-		if strings.Contains(err.Error(), "set Spec.MaxReplacements") {
+		if strings.Contains(err.Error(), "use Spec.MaxReplacements") {
 			t.Errorf("the error reads as if no replacement had been allowed or made: %v", err)
 		}
 		w.wantClouds("tidb: Approved FAILED")
