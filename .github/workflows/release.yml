@@ -12,7 +12,7 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,7 +24,9 @@ jobs:
           check-latest: true
           cache: false # published binaries are built from source only
       - run: .ci/notes "$GITHUB_REF_NAME" >"$RUNNER_TEMP/notes.md"
-      - run: go test ./...
+      - run: go test -run . ./...
+      - run: .ci/compat
+      - run: .ci/states
       - uses: docker/setup-buildx-action@v4
       - uses: docker/login-action@v4
         with:

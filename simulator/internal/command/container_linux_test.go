@@ -40,7 +40,7 @@ func TestContainer(t *testing.T) {
 		t.Fatal(err)
 	}
 	compile := exec.CommandContext(t.Context(), "sh", "-c", "go build "+build[1]+` -o "$0" `+build[2], filepath.Join(root, "privatelinksim"))
-	compile.Dir, compile.Env = "../../..", append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=") // which may have -race
+	compile.Dir, compile.Env = "../../..", append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS="+os.Getenv("GOFLAGS")+" -race=false") // other flags keep the build cache usable
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
