@@ -32,6 +32,7 @@ func (n *slowNetwork) Do(req *policy.Request) (*http.Response, error) {
 
 // TestReadsAtScale measures List, PlanAll and Audit in simulated time, under the rate limits of both clouds.
 func TestReadsAtScale(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for _, test := range []struct {
 		endpoints, clusters int

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -21,6 +22,7 @@ func (a distantAzure) Do(req *http.Request) (*http.Response, error) {
 
 // Azure's limit allows 250 reads at once and 25 per second after that, so 1,200 reads need 38 seconds.
 func TestReadsArePaced(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		limited                 bool

@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/redact"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
@@ -347,6 +348,7 @@ func (p *planter) check(texts map[string]string) {
 // TestDescribedSecrets sends a secret in each field that is described as one: in a request of its own,
 // and in a template.
 func TestDescribedSecrets(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	p := newPlanter(t)
 	resources := []any{map[string]any{"type": "Microsoft.Network/routeTables", "name": "rt", "apiVersion": "2023-04-01", "location": "eastus2"}}

@@ -20,6 +20,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/icholy/digest"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -512,6 +513,7 @@ func TestRefusedRequestsLeaveNoTrace(t *testing.T) {
 	const version = "?api-version=2025-09-01"
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
 			sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Seed: seed, Record: true, Durations: simulator.Durations{TokenLifetime: 1000 * time.Hour}, RateLimit: -1})

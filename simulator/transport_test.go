@@ -23,6 +23,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
@@ -314,6 +315,7 @@ func (blanks) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 // TestBodiesAreBounded checks that memory is used only for what has arrived, within the
 // bound, and that small requests are answered beside large ones that never end.
 func TestBodiesAreBounded(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Run("announced", func(t *testing.T) {
 		sim := simulator.New(nil)
 		if waiting, busy, grown := hold(t, sim, 500, 4<<20, 100); waiting != 500 || busy != 0 || grown > 16<<20 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
@@ -45,47 +46,49 @@ func TestClusterChanges(t *testing.T) {
 	for _, kind := range []simulator.FaultKind{"", simulator.FaultKindLoseReply, simulator.FaultKindTruncate} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
-			options := &simulator.Options{Clock: simulator.Manual()}
-			if kind == "" {
-				options.ReadLag = simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}
-			}
-			sim := simulator.ForTest(t, options)
-			id := sim.AddCluster(simulator.Cluster{}).ClusterID
-			sim.Advance(time.Hour)
-			client, _ := simulated(t, sim)
-			for _, change := range clusterChanges() {
-				if _, err := client.GetCluster(t.Context(), id, nil); err != nil { // the challenge, so that the fault meets the change
-					t.Fatal(err)
+			synctest.Test(t, func(t *testing.T) {
+				options := &simulator.Options{Clock: simulator.Manual()}
+				if kind == "" {
+					options.ReadLag = simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}
 				}
-				if kind != "" {
-					if err := sim.InjectFault(simulator.Fault{Path: change.path, Kind: kind}); err != nil {
+				sim := simulator.ForTest(t, options)
+				id := sim.AddCluster(simulator.Cluster{}).ClusterID
+				sim.Advance(time.Hour)
+				client, _ := simulated(t, sim)
+				for _, change := range clusterChanges() {
+					if _, err := client.GetCluster(t.Context(), id, nil); err != nil { // the challenge, so that the fault meets the change
 						t.Fatal(err)
 					}
+					if kind != "" {
+						if err := sim.InjectFault(simulator.Fault{Path: change.path, Kind: kind}); err != nil {
+							t.Fatal(err)
+						}
+					}
+					poller, err := change.begin(t.Context(), client, id, "")
+					if err != nil {
+						t.Fatalf("%s: %v", change.path, err)
+					}
+					if state := sim.Snapshot().Clusters[0].State; state != string(change.during) || poller.Done() {
+						t.Errorf("%s: the cluster is %s, want %s; done: %v", change.path, state, change.during, poller.Done())
+					}
+					token, err := poller.ResumeToken()
+					if err != nil {
+						t.Fatal(err)
+					}
+					second, _ := simulated(t, sim)
+					if poller, err = change.begin(t.Context(), second, "", token); err != nil {
+						t.Fatal(err)
+					}
+					if _, err := poller.Poll(t.Context()); err != nil || poller.Done() {
+						t.Errorf("%s: done %v, %v at the first look", change.path, poller.Done(), err)
+					}
+					sim.Advance(10 * time.Minute)
+					cluster, err := poller.PollUntilDone(t.Context(), &runtime.PollUntilDoneOptions{Frequency: time.Second})
+					if err != nil || cluster.State != change.after {
+						t.Errorf("%s: %s, %v, want %s", change.path, cluster.State, err, change.after)
+					}
 				}
-				poller, err := change.begin(t.Context(), client, id, "")
-				if err != nil {
-					t.Fatalf("%s: %v", change.path, err)
-				}
-				if state := sim.Snapshot().Clusters[0].State; state != string(change.during) || poller.Done() {
-					t.Errorf("%s: the cluster is %s, want %s; done: %v", change.path, state, change.during, poller.Done())
-				}
-				token, err := poller.ResumeToken()
-				if err != nil {
-					t.Fatal(err)
-				}
-				second, _ := simulated(t, sim)
-				if poller, err = change.begin(t.Context(), second, "", token); err != nil {
-					t.Fatal(err)
-				}
-				if _, err := poller.Poll(t.Context()); err != nil || poller.Done() {
-					t.Errorf("%s: done %v, %v at the first look", change.path, poller.Done(), err)
-				}
-				sim.Advance(10 * time.Minute)
-				cluster, err := poller.PollUntilDone(t.Context(), &runtime.PollUntilDoneOptions{Frequency: time.Second})
-				if err != nil || cluster.State != change.after {
-					t.Errorf("%s: %s, %v, want %s", change.path, cluster.State, err, change.after)
-				}
-			}
+			})
 		})
 	}
 }

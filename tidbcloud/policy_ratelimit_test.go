@@ -15,6 +15,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -152,6 +153,7 @@ func TestRateLimitIsShared(t *testing.T) {
 // TestRateLimitIsSharedByMany checks ten programs with the same key that want two thousand
 // requests at once: no caller gets an error, and it takes no longer than the limit requires.
 func TestRateLimitIsSharedByMany(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulator.ForTest(t, nil)

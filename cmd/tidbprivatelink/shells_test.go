@@ -74,11 +74,7 @@ func TestPowerShellLineOfTheManual(t *testing.T) {
 		t.Fatal(err)
 	}
 	line := regexp.MustCompile(`(?m)^.*\| Invoke-Expression`).FindString(string(page))
-	server := filepath.Join(t.TempDir(), "privatelinksim.exe")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", server, "github.com/tidb-azure/tidbprivatelink/simulator/cmd/privatelinksim")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	server := serverBinary(t)
 	const rejected = "it is not an http or https URL"
 	for name, test := range map[string]struct{ server, setup, want string }{
 		"started":       {server, "", "cluster-1"},

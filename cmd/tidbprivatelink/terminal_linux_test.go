@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // onTerminal starts a process whose three streams are a new terminal, and returns the
@@ -70,6 +71,7 @@ func rest(person io.Reader) string {
 
 // TestTerminal: on a terminal there is a spinner, and colours.
 func TestTerminal(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	c := process(t, nil, "connect", "orders", "--simulator")
 	person := onTerminal(t, c)
@@ -82,6 +84,7 @@ func TestTerminal(t *testing.T) {
 // TestTerminalPrompt: what is typed as a password is not shown, and Ctrl-C ends the
 // question.
 func TestTerminalPrompt(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		typed string
@@ -111,6 +114,7 @@ func TestTerminalPrompt(t *testing.T) {
 
 // TestTerminalQuestion: disconnect asks, and takes a no.
 func TestTerminalQuestion(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	c := process(t, nil, "disconnect", "connected", "--simulator")
 	person := onTerminal(t, c)

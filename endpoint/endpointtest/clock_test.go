@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -55,6 +56,7 @@ func TestEveryWaitFollowsTheClock(t *testing.T) {
 	for name, run := range operations {
 		for when, start := range situations {
 			t.Run(name+"/"+when, func(t *testing.T) {
+				testsize.Sample(t, 6)
 				_, want := measure(t, simulator.Options{}, start, run)
 				if slept, got := measure(t, simulator.Options{Clock: simulator.Speed(4000)}, start, run); slept > maxSleep || got != want {
 					t.Errorf("accelerated clock: slept %v and got the code %q, want at most %v and %q as in real time", slept, got, maxSleep, want)

@@ -139,6 +139,7 @@ func TestEveryCallReportsAnEndedContext(t *testing.T) {
 	} {
 		for name, call := range blockingCalls() {
 			t.Run(when+"/"+name, func(t *testing.T) {
+				testsize.Sample(t, 6)
 				for _, state := range []simulator.EndpointState{"", simulator.EndpointStateActive} {
 					if _, err := test.run(t, state, call, 0); err != nil && state == "" {
 						continue // the call needs an endpoint that exists or has been accepted

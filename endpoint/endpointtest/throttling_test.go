@@ -19,6 +19,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -99,7 +100,10 @@ func forEachRequest(t *testing.T, names []string, test func(t *testing.T, option
 			}
 			noError(t, err)
 			for at := 1; at <= unlimited.requests; at++ {
-				t.Run(fmt.Sprint(name, "/", state, "/", at), func(t *testing.T) { test(t, options, operations[name], at, usual) })
+				t.Run(fmt.Sprint(name, "/", state, "/", at), func(t *testing.T) {
+					testsize.Sample(t, 2)
+					test(t, options, operations[name], at, usual)
+				})
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -133,6 +134,7 @@ func (c *overlapCounter) Do(r *http.Request) (*http.Response, error) {
 }
 
 func TestOptionConcurrency(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for name, tt := range map[string]struct{ option, want int }{"default": {0, 16}, "two": {2, 2}} {
 		t.Run(name, func(t *testing.T) {

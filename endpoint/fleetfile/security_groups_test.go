@@ -9,6 +9,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -29,6 +30,7 @@ func (f fixture) addSecurityGroup(name string) {
 }
 
 func TestLargeFleetInASecurityGroup(t *testing.T) {
+	testsize.SkipIfShort(t)
 	test(t, simulator.Options{}, func(f fixture) {
 		f.addSecurityGroup("db")
 		file := f.shop()

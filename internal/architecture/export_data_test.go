@@ -2,12 +2,6 @@ package architecture
 
 import (
 	"go/ast"
-	"go/importer"
-	"go/token"
-	"go/types"
-	"io"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -35,25 +29,6 @@ func TestArmnetworkStaysInside(t *testing.T) {
 			}
 		})
 	}
-}
-
-// exportData returns a package as the compiler shows it to importers.
-func exportData(t *testing.T, path string) *types.Package {
-	t.Helper()
-	lookup := func(path string) (io.ReadCloser, error) {
-		list := exec.CommandContext(t.Context(), "go", "list", "-export", "-f", "{{.Export}}", path)
-		list.Dir = root
-		file, err := list.Output()
-		if err != nil {
-			return nil, err
-		}
-		return os.Open(strings.TrimSpace(string(file)))
-	}
-	pkg, err := importer.ForCompiler(token.NewFileSet(), "gc", lookup).Import(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return pkg
 }
 
 // TestOneClientAtATime checks that privatelink makes armnetwork's clients one by one. Their

@@ -2,16 +2,11 @@ package architecture
 
 import (
 	"go/ast"
-	"go/importer"
 	"go/token"
 	"go/types"
-	"io"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 )
 
@@ -131,26 +126,11 @@ func written(files []*ast.File) (targets []ast.Expr) {
 // typeCheck returns the source files of a layer and their types.
 func typeCheck(t *testing.T, name string) ([]*ast.File, *types.Info) {
 	t.Helper()
-	exports, err := exportFiles()
-	if err != nil {
-		t.Fatal(err)
-	}
 	fset, files := parse(t, "endpoint/internal/"+name)
-	config := types.Config{Importer: importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })}
+	config := types.Config{Importer: compiledImporter(t, fset)}
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}
 	if _, err := config.Check(engine+name, fset, files, info); err != nil {
 		t.Fatal(err)
 	}
 	return files, info
 }
-
-// exportFiles returns the file with the export data of each dependency of package endpoint.
-var exportFiles = sync.OnceValues(func() (map[string]string, error) {
-	out, err := exec.Command("go", "list", "-deps", "-export", "-f", "{{.ImportPath}} {{.Export}}", module+"endpoint").Output()
-	files := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
-		files[path] = file
-	}
-	return files, err
-})

@@ -14,7 +14,7 @@ import (
 
 // TestCleanupFigures measures the table in docs/project/benchmarks.md.
 func TestCleanupFigures(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	const leftovers, limit = 300, 12 * time.Minute
 	for _, clusters := range []int{1, 10} {
 		synctest.Test(t, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // TestExitCodes reaches every exit code of the table.
@@ -109,6 +110,7 @@ func TestInterrupted(t *testing.T) {
 					continue
 				}
 				t.Run(fmt.Sprint(line, after, signal), func(t *testing.T) {
+					testsize.Sample(t, 3)
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) { interruptAndGoOn(t, line, test.end, after, signal) })
 				})

@@ -10,11 +10,13 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 var selectingFlags = []string{"cluster", "node-group", "profile", "resource-group", "subscription"}
 
 func TestEmptySelectingFlagUsesTheDefaultUnlessTheCommandCanDelete(t *testing.T) {
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
 	const file, replacing = "{name: shop, endpoints: [{endpoint: connected}]}", "endpoints: [{endpoint: connected, maxReplacements: 1}]"
 	for _, test := range []struct {

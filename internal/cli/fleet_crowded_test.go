@@ -17,7 +17,7 @@ import (
 
 // TestCrowdedFleetFigures measures the table in docs/project/benchmarks.md.
 func TestCrowdedFleetFigures(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	for _, test := range []struct {
 		endpoints, groups int
 		crowded           string // the resource group of the unrelated interfaces

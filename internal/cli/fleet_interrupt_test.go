@@ -20,6 +20,7 @@ func TestInterruptedPruneRecovers(t *testing.T) {
 	for _, delay := range []time.Duration{0, 5 * time.Second, 25 * time.Second, 45 * time.Second} {
 		for signals := 1; signals <= 2; signals++ {
 			t.Run(fmt.Sprint(signals, " after ", delay), func(t *testing.T) {
+				testsize.Sample(t, 4)
 				synctest.Test(t, func(t *testing.T) {
 					s, entries := largeFleet(t, 130)
 					interrupt := sync.OnceFunc(func() {

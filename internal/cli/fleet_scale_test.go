@@ -42,7 +42,7 @@ func largeFleet(t *testing.T, n int) (s *script, entries []string) {
 // TestFleetFigures measures the table in docs/project/benchmarks.md.
 func TestFleetFigures(t *testing.T) {
 	testsize.SkipIfShort(t)
-	if race.Enabled {
+	if race.Enabled || !testsize.AllCases() {
 		measureFleet(t, 60)
 		return
 	}
@@ -104,7 +104,7 @@ func measureFleet(t *testing.T, n int) map[string]uint64 {
 // The last check before pruning may take longer in a large fleet without counting as delayed.
 func TestPruningChecksALargeFleetOnce(t *testing.T) {
 	t.Parallel()
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, entries := largeFleet(t, 200)
 		time.Sleep(time.Hour)
@@ -130,12 +130,13 @@ func TestFleetResumesDeletionsAfterATimeout(t *testing.T) {
 	for timeout := time.Second; timeout < 90*time.Second; timeout += timeout / 5 {
 		timeouts[3] = append(timeouts[3], timeout)
 	}
-	if !testing.Short() && !race.Enabled {
+	if testsize.AllCases() && !testing.Short() && !race.Enabled {
 		timeouts[300] = []time.Duration{70 * time.Second, 5 * time.Minute}
 	}
 	for n := range timeouts {
 		for _, timeout := range timeouts[n] {
 			t.Run(fmt.Sprint(n, " entries in ", timeout.Round(time.Millisecond)), func(t *testing.T) {
+				testsize.Sample(t, 2)
 				synctest.Test(t, func(t *testing.T) {
 					s, entries := largeFleet(t, n)
 					line, file := "fleet -f - --prune --all-clusters --max-deletions 300 --yes --timeout ", shop(entries[0])
@@ -157,7 +158,7 @@ func TestFleetResumesDeletionsAfterATimeout(t *testing.T) {
 // The changes are on the first lines of a log, and on the last lines of a terminal.
 func TestLargePlanShowsItsChanges(t *testing.T) {
 	t.Parallel()
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, entries := largeFleet(t, 300)
 		entries[100] += "\n  tags: {team: finance}"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/progress"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -65,6 +66,7 @@ func TestAcceptAndRejectChangeNothingElse(t *testing.T) {
 	for _, state := range strings.Fields("Creating Discovered Pending Active Failed Rejected Disconnected Deleting Gone WrongAddress") {
 		for _, line := range []string{"accept orders", "accept orders --no-azure --ip 10.0.0.4", "reject orders --yes", "reject orders --yes --no-azure"} {
 			t.Run(state+" "+line, func(t *testing.T) {
+				testsize.Sample(t, 1)
 				synctest.Test(t, func(t *testing.T) {
 					s := newScript(t, simulator.Options{Record: true})
 					s.play("> sim SetReadLag azure=110s tidbCloud=110s\n> wait 10m\n> sim AddEndpoint name=orders subnetId=$SUBNET state=" + state + "\n")

@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -107,9 +108,10 @@ func (f *overlappingFleet) wantOnly(working []simulator.Endpoint) {
 
 // After an interrupted prune, the printed commands leave no finding, and every remaining endpoint works.
 func TestCleanupOfOverlappingNetworks(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	networks := 300
-	if testing.Short() || race.Enabled {
+	if race.Enabled || !testsize.AllCases() {
 		networks = 30
 	}
 	synctest.Test(t, func(t *testing.T) {

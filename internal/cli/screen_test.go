@@ -12,11 +12,13 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // TestNarrowTerminals: on a terminal every line fits, unless one word is longer than the line, and
 // the state comes after the name in every table.
 func TestNarrowTerminals(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("fleet.yaml", []byte(fleetdoc.Example), 0o600); err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ const selectionSetup = `> SUB2 = sim AddSubscription role=Owner
 // endpoints, defaults and arguments. A changed cell changes what users' scripts delete.
 func TestSelectionTable(t *testing.T) {
 	t.Parallel()
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	const (
 		inNetwork = "> must connect orders --subnet $SUBNET"
 		inApps    = "\n> must connect orders --subnet $APPS"
@@ -106,6 +106,7 @@ func TestPromptDoesNotApplyToASuccessor(t *testing.T) {
 	} {
 		for skip := range 4 {
 			t.Run(fmt.Sprint(name, skip), func(t *testing.T) {
+				testsize.Sample(t, 1)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					got := newScript(t, simulator.Options{}).play(fmt.Sprintf(`> must connect orders --nic orders-nic

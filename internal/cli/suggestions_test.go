@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -129,6 +130,7 @@ func forEachBrokenState(t *testing.T, test func(s specTest, state string, fixed 
 	t.Helper()
 	for state, prepare := range brokenStates {
 		t.Run(state, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := newSpecTest(t)

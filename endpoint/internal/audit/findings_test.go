@@ -116,6 +116,7 @@ func TestAudit(t *testing.T) {
 		}, []string{"tidb Dead: azure"}, "BeginDeletePrivateEndpoint"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				e := &estate{Site: &fixture.Site{Machine: fixture.NearMachine()}}

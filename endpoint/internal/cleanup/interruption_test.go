@@ -25,6 +25,7 @@ type interruption struct {
 
 // TestEveryInterruptionPoint interrupts each request of each kind of deletion, and then deletes again with a new client.
 func TestEveryInterruptionPoint(t *testing.T) {
+	testsize.SkipIfShort(t)
 	for fault, in := range map[string]interruption{
 		"crash before":            {crash: true},
 		"crash after":             {crash: true, delivered: true},
@@ -32,7 +33,7 @@ func TestEveryInterruptionPoint(t *testing.T) {
 		"response lost":           {delivered: true},
 	} {
 		for kind, leftover := range leftovers {
-			sample := in.newAudit && (!testing.Short() || kind == "rejected alias")
+			sample := in.newAudit && (testsize.AllCases() || kind == "rejected alias")
 			if !sample && !testsize.Full() {
 				continue
 			}

@@ -13,10 +13,12 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // While a key is refused, one member a minute tries it. Once it is accepted, all are looked at.
 func TestFleetGoesOnWithANewKey(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := fixture.New(t, fixture.Options{})
@@ -87,10 +89,12 @@ func TestFleetLooksNow(t *testing.T) {
 // After an outage a fleet goes on within minutes, and during one a single member asks the cloud,
 // in growing pauses.
 func TestFleetGoesOnAfterAnOutage(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for _, length := range []time.Duration{5 * time.Minute, 2 * time.Hour} {
-		for _, host := range fixture.SomeRows(map[string]string{"Azure": fixture.AzureHost, "TiDB Cloud": fixture.TiDBHost, "All": ""}) {
+		for _, host := range map[string]string{"Azure": fixture.AzureHost, "TiDB Cloud": fixture.TiDBHost, "All": ""} {
 			t.Run(host+" "+length.String(), func(t *testing.T) {
+				testsize.Sample(t, 1)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})

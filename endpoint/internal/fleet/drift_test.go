@@ -9,11 +9,13 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // Drift is found by the next look: endpoints that somebody deleted come back, one that
 // was rejected is reported and left alone.
 func TestStepFleetFindsDrift(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const endpoints, deleted, rejected = 40, 20, 30

@@ -12,13 +12,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // While a cloud refuses everything, each step names it, with since when and until when, and the
 // endpoints that were ready have an age. Afterwards nothing is named.
 func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 	t.Parallel()
-	for name, test := range fixture.SomeRows(map[string]struct {
+	for name, test := range map[string]struct {
 		host   string
 		status int
 		header []string
@@ -28,8 +29,9 @@ func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 		"TiDB Cloud throttles":  {fixture.TiDBHost, http.StatusTooManyRequests, nil},
 		"TiDB Cloud is down":    {fixture.TiDBHost, http.StatusServiceUnavailable, nil},
 		"TiDB Cloud's key ends": {fixture.TiDBHost, http.StatusUnauthorized, nil},
-	}) {
+	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})

@@ -15,11 +15,13 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // A deletion that has to wait for a cloud is decided anew afterwards: in the meantime somebody else
 // may have repaired the endpoint.
 func TestStepFleetLooksBeforeALateDeletion(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for name, held := range map[string]struct {
 		meets  func(*http.Request) bool

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -34,6 +35,7 @@ func problems(fleet *endpoint.Fleet) map[string]string {
 // A step that is taken again from the same state, as after its process died, changes
 // nothing twice.
 func TestStepFleetAgain(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for _, resumed := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {

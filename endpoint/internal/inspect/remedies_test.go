@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -220,8 +221,9 @@ func brokenSituations() map[string]broken {
 // left.
 func TestInspectRemediesLeadOut(t *testing.T) {
 	t.Parallel()
-	for name, test := range fixture.SomeRows(brokenSituations()) {
+	for name, test := range brokenSituations() {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 2)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := &fixture.Site{Machine: fixture.NearMachine()}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -128,6 +129,7 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 		}, want: endpoint.ErrUnusable},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{FailFast: test.failFast, Record: true})

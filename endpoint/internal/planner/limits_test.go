@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -84,6 +85,7 @@ func TestPlansWarnOfTheMembersOfAGroup(t *testing.T) {
 		"a member elsewhere":    {existing: 1, from: 1, to: 2, otherNetwork: true, single: twoNetworks, all: twoNetworks},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{Transport: withPolicies(`"Enabled"`)})
 				group := w.AddSecurityGroup(t, "db", "eastus2")

@@ -10,13 +10,15 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // Plan changes nothing, and Connect then does what the plan says.
 func TestPlanIsWhatConnectDoes(t *testing.T) {
 	t.Parallel()
-	for name, test := range fixture.SomeRows(fixture.Situations()) {
+	for name, test := range fixture.Situations() {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})

@@ -145,6 +145,7 @@ func TestReconcileResultIsStable(t *testing.T) {
 		}, endpoint.ErrLocked},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := newManaged(t, fixture.Options{})
@@ -246,6 +247,7 @@ func TestReconcileReturnsPauses(t *testing.T) {
 
 // One failed request, wherever it falls, ends neither Reconcile nor a Connect that has started.
 func TestOneFailedRequestIsRetried(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	const firstRead = 8 // requests before anything has started
 	for _, status := range []int{http.StatusUnauthorized, http.StatusServiceUnavailable} {

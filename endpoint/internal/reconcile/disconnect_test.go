@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -25,8 +26,9 @@ func wantLeft(t testing.TB, w *fixture.Clouds, endpoints, registrations int) {
 
 func TestReconcileDisconnectFromEverySituation(t *testing.T) {
 	t.Parallel()
-	for name, test := range fixture.SomeRows(fixture.Situations()) {
+	for name, test := range fixture.Situations() {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := newManaged(t, fixture.Options{})
@@ -51,6 +53,7 @@ func TestReconcileDisconnectAfterASpecChange(t *testing.T) {
 	} {
 		for _, reconciled := range []string{"at once", "after Reconcile"} {
 			t.Run(name+" "+reconciled, func(t *testing.T) {
+				testsize.Sample(t, 1)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					m := newManaged(t, fixture.Options{})

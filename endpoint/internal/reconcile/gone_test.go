@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -46,6 +47,7 @@ func TestRemovalsDoNotDependOnA404(t *testing.T) {
 				continue // the same response as for a cluster that the API key may not see
 			}
 			t.Run(fmt.Sprint(name, " ", status), func(t *testing.T) {
+				testsize.Sample(t, 2)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					m := newManaged(t, fixture.Options{})

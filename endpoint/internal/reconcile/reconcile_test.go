@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -23,8 +24,9 @@ import (
 // reaches the same end by the same changes as Connect.
 func TestReconcileGetsWhereConnectGets(t *testing.T) {
 	t.Parallel()
-	for name, test := range fixture.SomeRows(fixture.Situations()) {
+	for name, test := range fixture.Situations() {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})

@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -47,6 +48,7 @@ func pauseCluster(t *testing.T, clouds *endpointtest.Clouds) {
 }
 
 func TestRefreshesFitIntoTheRateLimit(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for name, start := range map[string]func(*sync.WaitGroup, func()){
 		"in turn":    func(_ *sync.WaitGroup, refresh func()) { refresh() },

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -20,6 +21,7 @@ func TestSilentRequestCostsOneTry(t *testing.T) {
 	for _, path := range []string{"clusters/*", "privateLinkService", "virtualNetworks/*", "privateEndpoints/*", "privateEndpointConnections"} {
 		for _, method := range []string{"GET", "PUT", "POST"} {
 			t.Run(method+" "+path, func(t *testing.T) {
+				testsize.Sample(t, 1)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -24,7 +25,7 @@ import (
 func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 	t.Parallel()
 	const times = 5
-	for name, fault := range fixture.SomeRows(map[string]simulator.Fault{
+	for name, fault := range map[string]simulator.Fault{
 		"503":                     {Kind: simulator.FaultKindRefuse, Status: 503},
 		"500":                     {Kind: simulator.FaultKindRefuse, Status: 500},
 		"409":                     {Kind: simulator.FaultKindRefuse, Status: 409},
@@ -35,7 +36,7 @@ func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 		"lost reply":              {Kind: simulator.FaultKindLoseReply},
 		"cut reply":               {Kind: simulator.FaultKindTruncate},
 		"page in place of a body": {Kind: simulator.FaultKindGarble},
-	}) {
+	} {
 		for request, at := range map[string]simulator.Fault{
 			"create":   {Method: http.MethodPut, Path: "privateEndpoints/*"},
 			"register": {Method: http.MethodPost, Path: "privateEndpointConnections", Skip: 1}, // behind the validation
@@ -47,6 +48,7 @@ func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 					continue // whose caller is the one to call again
 				}
 				t.Run(name+"/"+request+"/"+verb, func(t *testing.T) {
+					testsize.Sample(t, 3)
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) {
 						w := fixture.New(t, fixture.Options{})

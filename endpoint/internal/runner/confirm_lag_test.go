@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -29,12 +30,13 @@ func lags() map[string]simulator.ReadLag {
 // changes as without.
 func TestReadLagIsWaitedOut(t *testing.T) {
 	t.Parallel()
-	for name, lag := range fixture.SomeRows(lags()) {
+	for name, lag := range lags() {
 		for verb, act := range fixture.Connectors() {
 			if verb == "Plan" {
 				continue // it changes nothing that could be read late
 			}
 			t.Run(name+"/"+verb, func(t *testing.T) {
+				testsize.Sample(t, 2)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{Cluster: simulator.Cluster{JustCreated: true}, Lag: lag})
@@ -71,9 +73,10 @@ func TestReadLagIsWaitedOut(t *testing.T) {
 // A replacement succeeds as well, and happens once.
 func TestReadLagInAReplacement(t *testing.T) {
 	t.Parallel()
-	for name, lag := range fixture.SomeRows(lags()) {
+	for name, lag := range lags() {
 		for situation, spoiling := range fixture.Damages() {
 			t.Run(name+"/"+situation, func(t *testing.T) {
+				testsize.Sample(t, 4)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{Lag: simulator.ReadLag{Azure: time.Nanosecond}})

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -112,10 +113,11 @@ func (o oddity) passing(r *http.Request, pass func() (*http.Response, error)) (*
 // the connection.
 func TestOddReadingsHarmNothing(t *testing.T) {
 	t.Parallel()
-	for name, oddity := range fixture.SomeRows(oddities()) {
+	for name, oddity := range oddities() {
 		for verb, act := range fixture.Connectors() {
 			for _, length := range []time.Duration{0, 45 * time.Second} {
 				t.Run(name+"/"+verb+"/"+length.String(), func(t *testing.T) {
+					testsize.Sample(t, 4)
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) {
 						var until time.Time
@@ -158,17 +160,18 @@ func TestOddReadingsHarmNothing(t *testing.T) {
 func TestLastingContradictionsAreTold(t *testing.T) {
 	t.Parallel()
 	const first = time.Minute
-	for name, is := range fixture.SomeRows(map[string]error{
+	for name, is := range map[string]error{
 		"no private endpoint": endpoint.ErrUnusable, "connection Pending": nil, "connection Rejected": endpoint.ErrUnusable,
 		"connection Disconnected": endpoint.ErrUnusable, "connection Removed": endpoint.ErrUnusable, "another target": endpoint.ErrMismatch,
 		"another subnet": endpoint.ErrMismatch, "another region": endpoint.ErrMismatch, "another address": endpoint.ErrUnusable,
 		"listed as FAILED": endpoint.ErrUnusable, "listed with another address": endpoint.ErrUnusable, "no cluster": endpoint.ErrNotFound, "no service": endpoint.ErrNotFound,
-	}) {
+	} {
 		for verb, act := range fixture.Connectors() {
 			if verb == "Plan" {
 				continue // it answers at once
 			}
 			t.Run(name+"/"+verb, func(t *testing.T) {
+				testsize.Sample(t, 2)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					odd, looks := false, 0
@@ -211,7 +214,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 	})
 	azure := func(r *http.Request) bool { return path.Base(path.Dir(r.URL.Path)) == "privateEndpoints" }
 	tidb := func(r *http.Request) bool { return strings.Contains(r.URL.Host, fixture.TiDBHost) }
-	for name, reply := range fixture.SomeRows(map[string]struct {
+	for name, reply := range map[string]struct {
 		meets  func(*http.Request) bool
 		status int
 		body   string
@@ -225,9 +228,10 @@ func TestRepliesThatProveNothing(t *testing.T) {
 		"no properties":             {azure, 200, `{"properties":null}`},
 		"another endpoint": {azure, 200, `{"id":"/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/network/providers/Microsoft.Network/privateEndpoints/other",` +
 			`"location":"eastus2","properties":{"provisioningState":"Succeeded"}}`},
-	}) {
+	} {
 		for verb, act := range all {
 			t.Run(name+"/"+verb, func(t *testing.T) {
+				testsize.Sample(t, 2)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					odd := false

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -184,6 +185,7 @@ func TestProgress(t *testing.T) {
 // Concurrent calls with the same spec give the same endpoint, with a shared client or with
 // several.
 func TestConnectAtOnce(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	const callers = 80 // so few that none meets the rate limit ten times in a row
 	for name, processes := range map[string]int{"one process": 1, "two processes": 2} {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -64,9 +65,10 @@ func bans() map[string]ban {
 // once the ban is lifted, both sides go.
 func TestForbiddenDeletionCutsNothing(t *testing.T) {
 	t.Parallel()
-	for name, ban := range fixture.SomeRows(bans()) {
+	for name, ban := range bans() {
 		for verb, remove := range fixture.Removers() {
 			t.Run(name+"/"+verb, func(t *testing.T) {
+				testsize.Sample(t, 1)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
@@ -98,12 +100,13 @@ func TestForbiddenDeletionCutsNothing(t *testing.T) {
 // A replacement that Azure forbids changes nothing in TiDB Cloud either.
 func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 	t.Parallel()
-	for name, ban := range fixture.SomeRows(bans()) {
+	for name, ban := range bans() {
 		for verb, connect := range fixture.Connectors() {
 			if verb == "Plan" {
 				continue
 			}
 			t.Run(name+"/"+verb, func(t *testing.T) {
+				testsize.Sample(t, 2)
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})

@@ -82,6 +82,7 @@ func TestRefusalMatrix(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 3)
 			t.Parallel()
 			requests := refuseFrom(t, -1, "", refusal{}, verb.prepare, verb.run)
 			step, cases := 2*fixture.Stride(), 0

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -95,6 +96,7 @@ func TestPausedWhileConnected(t *testing.T) {
 // While a cluster is being changed it accepts no endpoint. Connect says so and waits, and a fleet
 // asks little meanwhile.
 func TestConnectToAClusterThatChanges(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var asked fixture.RequestCounter

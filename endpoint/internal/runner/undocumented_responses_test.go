@@ -18,6 +18,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -77,6 +78,7 @@ func TestRoleCheckAcceptsEachFormOfRejection(t *testing.T) {
 }
 
 func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for form, want := range map[errorForm]endpoint.Code{
 		{403, `{"code":49900003,"message":"m"}`}:                                   endpoint.CodePermissionDenied,
@@ -164,6 +166,7 @@ func TestServiceOfANewClusterIsNotFoundAtFirst(t *testing.T) {
 		for caller, connect := range fixture.Connectors() {
 			for _, hidden := range [][]string{{"privateLinkService"}, {"privateLinkService", "privateEndpointConnections"}} {
 				t.Run(name+"/"+caller+"/"+strings.Join(hidden, "+"), func(t *testing.T) {
+					testsize.Sample(t, 1)
 					synctest.Test(t, func(t *testing.T) {
 						start := time.Now()
 						w := form.respondTo(t, func(r *http.Request) bool {

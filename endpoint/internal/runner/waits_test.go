@@ -18,6 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -277,6 +278,7 @@ func TestLateClouds(t *testing.T) {
 		"a message does not delay":        {"Active", rewrite(time.Hour, `"message":""`, `"message":"note"`), disconnect, nil, minute, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := newTimed(t, test.state, true)

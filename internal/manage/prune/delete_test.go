@@ -17,6 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -56,6 +57,7 @@ func TestStoppedDeletion(t *testing.T) {
 		"Azure denies deletion":      {fault: locked, deleted: 5, within: 150 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
+			testsize.Sample(t, 1)
 			synctest.Test(t, func(t *testing.T) {
 				hook := new(deletionHook)
 				options := &endpointtest.Options{Simulator: simulator.Options{Latency: 10 * time.Millisecond}}

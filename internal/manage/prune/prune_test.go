@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -128,6 +129,7 @@ func TestEndpointOfADeletedCluster(t *testing.T) {
 }
 
 func TestManyEndpointsAndALongName(t *testing.T) {
+	testsize.SkipIfShort(t)
 	test(t, func(f fixture) {
 		specs := []endpoint.Spec{f.spec("kept"), f.spec(strings.Repeat("n", 64))}
 		for i := range 60 {

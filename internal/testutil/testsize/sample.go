@@ -9,17 +9,30 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
 )
 
-// AllCases reports whether large matrices run every case. They do at full size, and if -run selects
-// the tests, so that a case that failed in CI can be run by its name.
+// AllCases reports whether large matrices run every case. They do at full size, while golden files are
+// rewritten, and if -run selects the tests, so that a case that failed in CI can be run by its name.
 func AllCases() bool {
-	return Full() || flag.Lookup("test.run").Value.String() != ""
+	update := flag.Lookup("update")
+	rewrites := update != nil && update.Value.String() == "true"
+	return Full() || rewrites || flag.Lookup("test.run").Value.String() != ""
 }
 
-// Sample skips all but about one in n cases of a large matrix, unless [AllCases] is true. With -short
-// or the race detector, half of that sample runs. Call it first in the subtest of each case.
+// SkipUnlessAllCases skips a large run that has no smaller sample, unless [AllCases] is true.
+func SkipUnlessAllCases(t testing.TB) {
+	t.Helper()
+	SkipIfShort(t)
+	if !AllCases() {
+		t.Skip("large run: select the test with -run")
+	}
+}
+
+// Sample skips all but about one in n cases of a large matrix, unless [AllCases] is true. Half of
+// that sample runs under the race detector, and a quarter with -short. Call it first in each subtest.
 func Sample(t testing.TB, n uint32) {
 	t.Helper()
-	if testing.Short() || race.Enabled {
+	if testing.Short() {
+		n *= 4
+	} else if race.Enabled {
 		n *= 2
 	}
 	if !AllCases() && !inSample(t.Name(), n) {

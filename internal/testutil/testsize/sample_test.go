@@ -19,16 +19,16 @@ func (c *namedCase) Name() string { return c.name }
 func (c *namedCase) Skip(...any)  { c.skipped = true }
 
 func TestSample(t *testing.T) {
-	const all, sample, half = "abcdefghijklmnopqrstuvwx", "bfhkpqtvx", "bfhvx"
+	const all, sample, half, quarter = "abcdefghijklmnopqrstuvwx", "bfhkpqtvx", "bfhvx", "f"
 	for name, test := range map[string]struct {
 		short              bool
 		run, slow          string
 		want, wantWithRace string
 	}{
 		"default":        {want: sample, wantWithRace: half},
-		"short":          {short: true, want: half, wantWithRace: half},
+		"short":          {short: true, want: quarter, wantWithRace: quarter},
 		"slow":           {slow: "1", want: all, wantWithRace: half},
-		"slow and short": {slow: "1", short: true, want: half, wantWithRace: half},
+		"slow and short": {slow: "1", short: true, want: quarter, wantWithRace: quarter},
 		"selected":       {run: ".", want: all, wantWithRace: all},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,5 +1,7 @@
-// Package testsize selects how much the tests run. With -short they skip the runs that take seconds.
+// Package testsize selects how much the tests run. By default, large matrices run a fixed sample.
+// With -short the tests skip the runs that take seconds. With -run they include every case.
 // With TIDBPRIVATELINK_SLOW_TESTS=1 they add the full-size runs behind the published figures.
+// .ci/run does that for every package of the root module that would otherwise leave out a case.
 package testsize
 
 import (

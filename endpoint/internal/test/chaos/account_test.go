@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -110,12 +111,12 @@ func (p *chaosPlan) addAccountFault() {
 // TestAccountFaults starts each account fault with each kind of request that a verb sends, and
 // checks the invariants of TestChaos and the sentinel of each error.
 func TestAccountFaults(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	behaviors := errorBehaviors()
 	for _, verb := range slices.Compact(slices.Clone(chaosVerbs)) {
 		t.Run(verb, func(t *testing.T) {
 			t.Parallel()
-			played := 0
 			plain := chaosPlan{
 				seed: 1, verb: verb, connected: verb == "Disconnect", clusters: []bool{false}, specs: []chaosSpec{{replacements: 1}},
 				retryDelay: time.Second, keepSpecs: everyone, keepFaults: everyone,
@@ -135,22 +136,24 @@ func TestAccountFaults(t *testing.T) {
 			if len(requests) < 5 {
 				t.Fatalf("%s sends only %q", verb, requests)
 			}
-			for _, fault := range accountFaults() {
-				failed := false
-				for _, request := range requests {
-					p := plain
-					p.behavior = behaviors[played%len(behaviors)]
-					p.faults = []chaosFault{{kind: fault.chaosKind, request: request, times: 1, length: 20 * time.Minute}}
-					played++
-					out := p.play(t, false)
-					failed = failed || len(out.returned) > 0
-					if wrong := fault.check(out, request); len(wrong) > 0 {
-						t.Errorf("%s%s", p, strings.Join(wrong, "\n"))
+			for i, fault := range accountFaults() {
+				t.Run(fault.name, func(t *testing.T) {
+					testsize.Sample(t, 8)
+					failed := false
+					for j, request := range requests {
+						p := plain
+						p.behavior = behaviors[(i*len(requests)+j)%len(behaviors)]
+						p.faults = []chaosFault{{kind: fault.chaosKind, request: request, times: 1, length: 20 * time.Minute}}
+						out := p.play(t, false)
+						failed = failed || len(out.returned) > 0
+						if wrong := fault.check(out, request); len(wrong) > 0 {
+							t.Errorf("%s%s", p, strings.Join(wrong, "\n"))
+						}
 					}
-				}
-				if errors.Is(fault.sentinel, endpoint.ErrAuthentication) && !fault.brief && !failed {
-					t.Errorf("%s: no call returned an error in 20 minutes", fault.name)
-				}
+					if errors.Is(fault.sentinel, endpoint.ErrAuthentication) && !fault.brief && !failed {
+						t.Errorf("%s: no call returned an error in 20 minutes", fault.name)
+					}
+				})
 			}
 		})
 	}

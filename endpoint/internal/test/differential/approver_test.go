@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -29,6 +30,7 @@ type approval struct {
 }
 
 func TestRandomScenariosWithoutAzure(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	deletions, scenarios := map[string]int{}, 0
 	for seed := 0; seed < 96; seed += fixture.Stride() {

@@ -81,6 +81,7 @@ func withoutOverlap(seed uint64) script {
 
 // A fleet requires the recorded network interface only after a read has missed the endpoint.
 func TestFleetOwnsARecreatedEndpointUntilAReadMissesIt(t *testing.T) {
+	testsize.SkipIfShort(t)
 	for _, seed := range []uint64{22, 286} {
 		for class, f := range judge(t, withoutOverlap(seed)) {
 			t.Errorf("seed %d: %s in round %d: %s", seed, class, f.round, f.detail)
@@ -91,6 +92,7 @@ func TestFleetOwnsARecreatedEndpointUntilAReadMissesIt(t *testing.T) {
 // A claim to a failed creation expires while a neighbor's endpoint keeps its registration from being
 // cleaned up. The fleet must not alternate between the cleanup and the new spec.
 func TestExpiredClaimEnds(t *testing.T) {
+	testsize.SkipIfShort(t)
 	if f, failed := judge(t, withoutOverlap(5520))["progress: no end"]; failed {
 		t.Errorf("round %d does not end: %s", f.round, f.detail)
 	}

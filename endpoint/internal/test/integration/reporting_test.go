@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/reporting.txt; read the difference before you commit it")
@@ -42,6 +43,7 @@ String and ConnectionString use the result of Get. Reconcile shows the state aft
 //   - A fleet file has no state during throttling. It waits for as long as a cloud throttles, so only the
 //     deadline ends the plan, and an interrupted plan has no entries.
 func TestReporting(t *testing.T) {
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
 	text := legend
 	for _, c := range conditions {

@@ -13,6 +13,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -114,6 +115,7 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 // The context of a step ends while the read that confirms a member's error is finishing. The first
 // request of the next step fails. The test tries each read, because it does not know which one confirms.
 func TestInterruptedStepKeepsAnError(t *testing.T) {
+	testsize.SkipUnlessAllCases(t)
 	run := func(w testbed, client *endpoint.Client, ctx context.Context, fleet *endpoint.Fleet) {
 		for {
 			step, err := client.StepFleet(ctx, fleet, nil)
@@ -270,6 +272,7 @@ func TestSavedMemberSaysWhenItWasReady(t *testing.T) {
 // A reloaded fleet cannot poll Azure's operation. It must still make the same changes, and end with
 // the same kind of error, as a fleet in memory.
 func TestFailedOperationsEndAlike(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for _, method := range []string{http.MethodPut, http.MethodDelete} {
 		for _, times := range []int{1, -1} {

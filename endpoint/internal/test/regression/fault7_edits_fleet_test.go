@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // A member's endpoint is deleted in Azure only, and its spec moves to another cluster. The fleet leaves
 // no registration at the first cluster, whenever the member is removed.
 func TestRemovalDuringAMoveLeavesNothing(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	for n := range 24 {
 		bubble(t, fmt.Sprint("after step ", n), func(t *testing.T) {

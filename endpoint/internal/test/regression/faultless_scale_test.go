@@ -18,7 +18,7 @@ import (
 // 30,000 endpoints get new names, so the old members are removed and
 // the new ones set. Set rejects that, because a fleet of 60,000 members could not be loaded again.
 func TestFleetThatSetAcceptsCanBeLoaded(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
 	specs, ids := several(newTestbed(t, simulator.Options{}).Spec, 60_000)
 	fleet := fleetOf(t, specs[:30_000]...)
@@ -32,7 +32,7 @@ func TestFleetThatSetAcceptsCanBeLoaded(t *testing.T) {
 // A process keeps three endpoints of a node group that has 400, and checks
 // them every hour. After four days it must not hold every list that it has read.
 func TestFleetInMemoryDoesNotGrow(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{RateLimit: -1, JournalLimit: -1})
 		specs, _ := several(w.Spec, 400)
@@ -67,7 +67,7 @@ func TestReserveThatLeavesOneRequest(t *testing.T) {
 // A large removal with 300 ms responses takes a bounded number of Azure requests, and little more
 // time than TiDB Cloud's rate limit requires for one request per endpoint.
 func TestRemovalFigures(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
 	for _, test := range []struct {
 		endpoints, clusters int

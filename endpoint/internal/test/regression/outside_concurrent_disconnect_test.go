@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -89,6 +90,7 @@ func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
 // One request of a deletion or a replacement takes ten minutes. Meanwhile, the endpoint is deleted and
 // another team reuses its name. Whichever request it is, the other team keeps its endpoint.
 func TestNameReusedDuringASlowRequest(t *testing.T) {
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
 	calls := map[string]func(testbed) func(*endpoint.Client) error{
 		"Disconnect": func(w testbed) func(*endpoint.Client) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -112,9 +113,12 @@ func several(spec endpoint.Spec, n int) (specs []endpoint.Spec, ids []privatelin
 	return specs, ids
 }
 
-// bubble runs a subtest in virtual time.
+// bubble runs one case of a table in virtual time. By default, only a sample runs.
 func bubble(t *testing.T, name string, test func(*testing.T)) {
-	t.Run(name, func(t *testing.T) { synctest.Test(t, test) })
+	t.Run(name, func(t *testing.T) {
+		testsize.Sample(t, 2)
+		synctest.Test(t, test)
+	})
 }
 
 func laggingBy(lag time.Duration) simulator.Options {
