@@ -164,3 +164,42 @@ func TestOneFailedReadDoesNotSpoilABurst(t *testing.T) {
 		})
 	}
 }
+
+func TestClusterReadIsRetriedOnceOutsideAnOutage(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds, handles := monitored(t, 85)
+		fault := simulator.Fault{Method: http.MethodGet, Path: "clusters/*", Status: http.StatusServiceUnavailable, Times: -1}
+		fixture.Check(t, clouds.Simulator.InjectFault(fault))
+		ctx, cancel := context.WithTimeout(t.Context(), 55*time.Second)
+		defer cancel()
+		for _, ep := range handles {
+			fixture.Check(t, ep.Refresh(ctx, nil))
+			time.Sleep(600 * time.Millisecond)
+		}
+
+		clouds.Simulator.ClearFaults()
+		time.Sleep(time.Minute)
+		pauseCluster(t, clouds)
+		fault.Times = 1
+		fixture.Check(t, clouds.Simulator.InjectFault(fault))
+		if err := handles[0].Refresh(t.Context(), nil); err != nil || !paused(handles[0]) {
+			t.Errorf("one 503 after an outage: got %v, %v, want Paused", handles[0], err)
+		}
+	})
+}
+
+func TestOneClientServesSeveralBubbles(t *testing.T) {
+	t.Parallel()
+	clouds := endpointtest.ForTest(t, &endpointtest.Options{Simulator: simulator.Options{Clock: simulator.Manual()}})
+	for i := range 12 {
+		spec, err := clouds.AddEndpoint(fmt.Sprint("app-", i), simulator.EndpointStateActive)
+		fixture.Check(t, err)
+		listed, err := clouds.Client.Get(t.Context(), spec, nil)
+		fixture.Check(t, err)
+		t.Run(spec.EndpointID.Name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) { fixture.Check(t, listed.Endpoint.Refresh(t.Context(), nil)) })
+		})
+	}
+}
