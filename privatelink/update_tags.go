@@ -71,6 +71,6 @@ func (c *Client) BeginUpdatePrivateEndpointTags(ctx context.Context, id PrivateE
 		if err != nil {
 			return nil, err
 		}
-		return runtime.NewPoller[armnetwork.PrivateEndpointsClientCreateOrUpdateResponse](resp, c.raw.Pipeline(), nil)
+		return newPutPoller(c, resp)
 	})
 }
