@@ -37,6 +37,7 @@ func handleColumns() []decide.Column {
 		column("Accept, saw no endpoint", decide.Accepting(), registration),
 		column("Unregister, saw no endpoint", decide.Unregistering(), registration),
 		column("Delete, saw no endpoint", decide.Disconnecting(), registration),
+		column("Unregister, NoWait", decide.Unregistering().NoWait(true), now.Endpoint),
 	}
 }
 

@@ -105,6 +105,14 @@ func goalParts() []part {
 			{"the run has deleted an earlier registration", all(recorded("2"), deletedRegistration.change)},
 			{"an earlier call has deleted an earlier registration", all(recorded("2"), sawDeletion)},
 		},
+	}, {
+		title: "NoWait, by a caller who has seen the registration", rows: combinations(), base: expected,
+		columns:  []Column{{Name: "Unregister", Goal: Unregistering().NoWait(true)}},
+		sections: []section{nothingBegun, anotherRegistration, deletedRegistration},
+	}, {
+		title: "NoWait without Azure, by a caller who has seen the registration", rows: registrations, base: all(byKey, expected),
+		columns:  []Column{{Name: "Unregister", Goal: UnregisteringByKey().NoWait(true)}},
+		sections: []section{nothingBegun, anotherRegistration, deletedRegistration},
 	}}
 }
 

@@ -26,14 +26,25 @@ type approval struct {
 	handle *endpoint.Endpoint
 	seen   endpoint.Connection // when the handle was obtained or last accepted
 	// deletions counts the accepted DELETE requests of all scenarios, by operation.
-	deletions map[string]int
+	deletions  map[string]int
+	operations []string // that the approver chooses from
 }
 
 func TestRandomScenariosWithoutAzure(t *testing.T) {
 	testsize.SkipIfShort(t)
 	t.Parallel()
+	runApprovals(t, 96, "Reject", "Unregister")
+}
+
+func TestRandomScenariosWithNoWait(t *testing.T) {
+	t.Parallel()
+	runApprovals(t, 48, "NoWait", "NoWait with Azure")
+}
+
+// runApprovals runs scenarios in which the approver chooses between Accept and two ways to delete a registration.
+func runApprovals(t *testing.T, seeds int, first, second string) {
 	deletions, scenarios := map[string]int{}, 0
-	for seed := 0; seed < 96; seed += fixture.Stride() {
+	for seed := 0; seed < seeds; seed += fixture.Stride() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			scenarios++
 			synctest.Test(t, func(t *testing.T) {
@@ -41,6 +52,7 @@ func TestRandomScenariosWithoutAzure(t *testing.T) {
 				lag := time.Duration(random.IntN(3)) * 30 * time.Second
 				options := simulator.Options{Seed: uint64(seed + 1), ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: seed%2 == 0}}
 				a := &approval{Clouds: endpointtest.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random, deletions: deletions}
+				a.operations = []string{"Accept", first, second}
 				time.Sleep(10 * time.Minute)
 				for range 12 {
 					a.round()
@@ -48,8 +60,8 @@ func TestRandomScenariosWithoutAzure(t *testing.T) {
 			})
 		})
 	}
-	if scenarios > 1 && min(deletions["Reject"], deletions["Unregister"]) == 0 { // one replayed seed may delete nothing
-		t.Errorf("got the deletions %v, want some by both Reject and Unregister", deletions)
+	if scenarios > 1 && min(deletions[first], deletions[second]) == 0 { // one replayed seed may delete nothing
+		t.Errorf("got the deletions %v, want some by both %s and %s", deletions, first, second)
 	}
 }
 
@@ -102,17 +114,23 @@ func (a *approval) actAsApprover(ctx context.Context) {
 	id, status := a.registration()
 	earlier := len(a.Simulator.Journal().Requests())
 	var err error
-	operation := []string{"Accept", "Reject", "Unregister"}[a.random.IntN(3)]
+	operation := a.operations[a.random.IntN(len(a.operations))]
 	switch operation {
 	case "Accept":
 		err = a.handle.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: "10.0.0.4"})
 	case "Reject":
 		err = a.handle.Reject(ctx, nil)
+	case "NoWait":
+		err = a.handle.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true})
+	case "NoWait with Azure":
+		a.withdrawWithAzure(ctx, operation)
+		return
 	default:
 		err = a.handle.Unregister(ctx, nil)
 	}
 	accepted := status == endpoint.StatusPending || status == endpoint.StatusActive
-	mayDelete := id == seen.ID && (operation == "Unregister" || operation == "Reject" && !accepted)
+	unregisters := operation == "Unregister" || operation == "NoWait"
+	mayDelete := id == seen.ID && (unregisters || operation == "Reject" && !accepted)
 	for _, request := range a.Simulator.Journal().Requests()[earlier:] {
 		deleted := request.Method == http.MethodDelete && request.Status == http.StatusOK
 		if deleted {
@@ -129,8 +147,32 @@ func (a *approval) actAsApprover(ctx context.Context) {
 		a.t.Fatalf("%s: %v", operation, err)
 	case err == nil && operation != "Accept" && survived:
 		a.t.Fatalf("%s succeeded, but registration %s is %s", operation, after, afterStatus)
+	case err == nil && operation == "NoWait":
+		a.wantWithdrawn()
 	}
 	if err == nil && operation == "Accept" {
 		a.seen = a.handle.Snapshot().Connection
+	}
+}
+
+// withdrawWithAzure acts as a request handler with both credentials, which keeps no handle.
+func (a *approval) withdrawWithAzure(ctx context.Context, operation string) {
+	listed, err := a.Client.Get(ctx, a.Spec, nil)
+	if err == nil {
+		err = listed.Endpoint.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true})
+	}
+	switch endpoint.CodeOf(err) {
+	case "":
+		a.deletions[operation]++
+		a.wantWithdrawn()
+	case endpoint.CodeTimeout:
+		a.t.Fatalf("%s: %v", operation, err)
+	}
+}
+
+// wantWithdrawn checks that no registration gives access, including any that the caller has not seen.
+func (a *approval) wantWithdrawn() {
+	if id, status := a.registration(); status != "" && status != endpoint.StatusDeleting {
+		a.t.Fatalf("NoWait succeeded, but registration %s is %s", id, status)
 	}
 }
