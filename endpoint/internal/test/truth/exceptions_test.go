@@ -1,0 +1,69 @@
+package truth
+
+import (
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// incidental lists the fields that contain times, generated names or prose.
+var incidental = []string{
+	"Looked", "Since", "Due", "ReadyAsOf",
+	"Host", "host", "Connection.ID", "NetworkInterfaceID", "tidbcloud.0.id", "tidbcloud.1.id",
+	"Found", "Remedy", "Advice", "Reason",
+}
+
+// admission matches a field with which a call reports an error, a failed check or an incomplete result.
+var admission = regexp.MustCompile(`^[^=]*\.((Err|ReadError|Warnings|Skipped|HostNameUse)\b|State=Unknown$|Outcome=(Skipped|Failed)$|Remedy=(check|run the audit) again)`)
+
+// difference contains the fields that a fault has changed.
+type difference struct {
+	trial
+	fault     simulator.Fault
+	got, want fields
+}
+
+// admitted reports whether the outcome follows the rule.
+func (d difference) admitted() bool {
+	for path, value := range d.got {
+		if admission.MatchString(path + "=" + value) {
+			return true
+		}
+	}
+	return d.got.only() && d.want.only()
+}
+
+// exception returns the reason why the outcome may differ without saying so, or "" if it must not.
+func (d difference) exception() string {
+	lasting, denied := d.fault.Times < 0, d.fault.Status == http.StatusForbidden
+	retryFailed := lasting || denied
+	readsCluster := path.Dir(d.fault.Path) == "/v1beta1/clusters"
+	refreshes := slices.Contains([]string{"Endpoint.Refresh", "EndpointService.Refresh", "EndpointService.Endpoint"}, d.call)
+	removesRegistration := d.call == "Endpoint.Unregister" || d.call == "Endpoint.Reject"
+	hidesProject := lasting && denied && d.fault.Cloud == "tidbcloud"
+	switch {
+	case d.got.only() && d.want.only("PrivateIPAddress", "ClusterState"):
+		return "an empty IP address or cluster state means that it is unknown"
+	case d.got.only("Code", "ResponseCode", "Temporary") && d.want.only("Code", "ResponseCode", "Temporary", "ClusterState", "PrivateIPAddress"):
+		return "the same checks fail, but the cause that the lost read would have shown is not known"
+	case lasting && situations()[d.situation].changing():
+		return "the clouds have changed during the retries, and the result shows their later state"
+	case lasting && refreshes && readsCluster:
+		return "a refresh keeps the last known cluster state during an outage, so that a monitor continues to work"
+	case retryFailed && path.Base(d.fault.Path) == "locks":
+		return "a plan's warnings are hints, and many roles cannot list locks"
+	case retryFailed && removesRegistration && d.situation == "other node group":
+		return "the search of other node groups is optional, so that it cannot fail a repeated removal"
+	case denied && d.situation == "WrongAddress" && strings.Contains(d.fault.Path, "/networkInterfaces"):
+		return "a role without access to network interfaces works, but cannot detect a wrong IP address"
+	case hidesProject && d.situation == "other project":
+		return "an API key that is limited to some projects must be able to list and clean up its endpoints"
+	case d.fault.Method == http.MethodDelete && d.got.only("Registration") && d.want.only("Registration"):
+		return "Deleted counts a deletion that TiDB Cloud may have carried out"
+	}
+	return ""
+}
