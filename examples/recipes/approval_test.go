@@ -41,6 +41,15 @@ func request(ctx context.Context, azure *privatelink.Client, serviceID string, s
 	if err != nil {
 		return err
 	}
+	if len(ep.Connections) != 1 || !strings.EqualFold(ep.Connections[0].ServiceID, service.String()) || !ep.SubnetID.Equal(subnetID) {
+		return fmt.Errorf("%s has another service or subnet; use another name", id)
+	}
+	if ep.ProvisioningState != privatelink.ProvisioningStateSucceeded {
+		return fmt.Errorf("%s is %s; try again later, or delete it if it has failed", id, ep.ProvisioningState)
+	}
+	if status := ep.Connections[0].Status; status != privatelink.ConnectionStatusPending && status != privatelink.ConnectionStatusApproved {
+		return fmt.Errorf("%s is %s; delete it before you ask again", id, status)
+	}
 	_, err = fmt.Fprintln(out, ep.ID, ep.PrivateIPAddress)
 	return err
 }
@@ -51,14 +60,29 @@ func review(ctx context.Context, service *endpoint.EndpointService, endpointID, 
 		return err
 	}
 	if !approve {
+		switch status := ep.Status(); status {
+		case endpoint.StatusDiscovered, endpoint.StatusFailed, endpoint.StatusDeleting:
+		case endpoint.StatusNotRegistered:
+			return errors.New("the endpoint is not listed; if it is new, try again in a minute")
+		default:
+			return fmt.Errorf("the endpoint is %s and cannot be declined", status)
+		}
+		done := make(chan error, 1)
 		go func() { // Reject takes about 3 minutes, so it outlives the request
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Minute)
 			defer cancel()
-			if err := ep.Reject(ctx, nil); err != nil {
+			err := ep.Reject(ctx, nil)
+			if err != nil {
 				slog.Error("endpoint not rejected", "error", err)
 			}
+			done <- err
 		}()
-		return nil
+		select {
+		case err := <-done: // for example, the API key is read-only
+			return err
+		case <-time.After(3 * time.Second):
+			return nil
+		}
 	}
 	report, err := ep.Verify(ctx, &endpoint.VerifyOptions{PrivateIPAddress: ip})
 	if err != nil {
@@ -68,6 +92,17 @@ func review(ctx context.Context, service *endpoint.EndpointService, endpointID, 
 		return err
 	}
 	return ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: ip})
+}
+
+func withdraw(ctx context.Context, service *endpoint.EndpointService, endpointID string) error {
+	ep, err := service.Endpoint(ctx, endpointID, nil)
+	if err == nil {
+		err = ep.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true})
+	}
+	if errors.Is(err, endpoint.ErrNotFound) {
+		return fmt.Errorf("the withdrawal is not confirmed: %w", err)
+	}
+	return err
 }
 
 func TestRequestAndReview(t *testing.T) {
@@ -90,13 +125,15 @@ func TestRequestAndReview(t *testing.T) {
 					t.Fatal(err)
 				}
 				time.Sleep(time.Minute)
-				for _, approve := range test.decisions {
+				for i, approve := range test.decisions {
 					ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 					err := review(ctx, service, id, ip, approve)
 					cancel()
-					if err != nil {
-						t.Fatal(err)
+					want := ""
+					if i > 0 && !approve {
+						want = "the endpoint is Pending and cannot be declined"
 					}
+					wantErrorText(t, err, want)
 				}
 				time.Sleep(15 * time.Minute)
 				if got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil || got.State != test.want {
