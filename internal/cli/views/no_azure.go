@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // With --no-azure, one note says that Azure is not checked, so the text of a result does not repeat that.
@@ -26,8 +27,7 @@ func registrationRows(view Endpoint, e endpoint.EndpointSnapshot) [][]string {
 	rows := [][]string{{"endpoint", view.ID}, {"status", state}, {"address", view.PrivateIPAddress}, {"host", HostAndPort(e.Connection)}}
 	if view.Message != "" {
 		rows = append(rows, []string{"message", view.Message})
-	}
-	if view.Reason != "" && state != output.Unverified {
+	} else if view.Reason != "" && state != output.Unverified {
 		rows = append(rows, []string{"reason", view.Reason})
 	}
 	return rows
@@ -49,7 +49,11 @@ func checksText(r endpoint.Report) string {
 			short.Checks = append(short.Checks, check)
 		}
 	}
-	return short.String() + "  Skipped: " + strings.Join(skipped, ", ") + "\n"
+	text := short.String() + "  Skipped: " + strings.Join(skipped, ", ") + "\n"
+	if message := r.Endpoint.Connection.Message; message != "" {
+		text += "  TiDB Cloud's message: " + failure.Plain(message) + "\n"
+	}
+	return text
 }
 
 // PausedWarning returns a warning if the cluster of a service is paused, or else nil.
