@@ -22,9 +22,12 @@ func (s *script) alerts() string {
 	for _, match := range regexp.MustCompile(`\$ tidbprivatelink (.*)`).FindAllStringSubmatch(section, -1) {
 		words := s.split(strings.ReplaceAll(match[1], "SUBSCRIPTION_ID", "$SUB"))
 		r := s.command(step{words: words})
-		if r.code != exit.Done && r.code != exit.Pending || strings.Contains(r.log, `"warning"`) {
+		if r.code != exit.Done && r.code != exit.Pending {
 			reasons = append(reasons, fmt.Sprint(words[0], " exit ", r.code))
 			continue
+		}
+		if strings.Contains(r.log, `"warning"`) {
+			reasons = append(reasons, words[0]+" warns")
 		}
 		var result struct {
 			Endpoints any // an array for status, and a number for audit
@@ -55,7 +58,7 @@ func TestMonitoringRecipeNoticesEachBrokenState(t *testing.T) {
 		"deleted in Azure":      {add + "Gone", "status, NoPrivateEndpoint"},
 		"wrong address":         {add + "WrongAddress", "status, WrongAddress"},
 		"registration deleted":  {add + "Deleting", "Dead"},
-		"cluster paused":        {add + "Active\n> api POST clusters/$CLUSTER:pauseCluster {}", "status"},
+		"cluster paused":        {add + "Active\n> api POST clusters/$CLUSTER:pauseCluster {}", "status, audit warns"},
 		"cluster deleted":       {add + "Active\n> sim AddCluster\n> api DELETE clusters/$CLUSTER", "Dead"},
 		"last cluster deleted":  {add + "Active\n> api DELETE clusters/$CLUSTER", "audit exit 1"},
 	} {

@@ -4,5 +4,5 @@
 // By default, each call runs in one situation. With TIDBPRIVATELINK_SLOW_TESTS=1, it runs in every situation,
 // and the kinds of fault take turns. This command tries every kind of fault on each of those requests:
 //
-//	go test ./endpoint/internal/test/truth -timeout 0 -exhaustive
+//	go test ./endpoint/internal/test/truth -run . -timeout 0 -exhaustive
 package truth

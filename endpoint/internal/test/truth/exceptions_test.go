@@ -18,7 +18,7 @@ var incidental = []string{
 }
 
 // admission matches a field with which a call reports an error, a failed check or an incomplete result.
-var admission = regexp.MustCompile(`^[^=]*\.((Err|ReadError|Warnings|Skipped|HostNameUse)\b|State=Unknown$|Outcome=(Skipped|Failed)$|Remedy=(check|run the audit) again)`)
+var admission = regexp.MustCompile(`^[^=]*\.((Err|ReadError|Warnings|Skipped|HostNameUse|Checks\.\d+\.Code)\b|State=Unknown$|Outcome=(Skipped|Failed)$|Remedy=(check|run the audit) again)`)
 
 // difference contains the fields that a fault has changed.
 type difference struct {
@@ -48,8 +48,6 @@ func (d difference) exception() string {
 	switch {
 	case d.got.only() && d.want.only("PrivateIPAddress", "ClusterState"):
 		return "an empty IP address or cluster state means that it is unknown"
-	case d.got.only("Code", "ResponseCode", "Temporary") && d.want.only("Code", "ResponseCode", "Temporary", "ClusterState", "PrivateIPAddress"):
-		return "the same checks fail, but the cause that the lost read would have shown is not known"
 	case lasting && situations()[d.situation].changing():
 		return "the clouds have changed during the retries, and the result shows their later state"
 	case lasting && refreshes && readsCluster:
@@ -58,8 +56,8 @@ func (d difference) exception() string {
 		return "a plan's warnings are hints, and many roles cannot list locks"
 	case retryFailed && removesRegistration && d.situation == "other node group":
 		return "the search of other node groups is optional, so that it cannot fail a repeated removal"
-	case denied && d.situation == "WrongAddress" && strings.Contains(d.fault.Path, "/networkInterfaces"):
-		return "a role without access to network interfaces works, but cannot detect a wrong IP address"
+	case denied && d.situation == "WrongAddress" && d.fault.Cloud == "azure":
+		return "a denied read is repeated without the network interface, so that narrow roles work"
 	case hidesProject && d.situation == "other project":
 		return "an API key that is limited to some projects must be able to list and clean up its endpoints"
 	case d.fault.Method == http.MethodDelete && d.got.only("Registration") && d.want.only("Registration"):
