@@ -66,7 +66,7 @@ func TestEndpointThatMayHaveBeenCreatedAgain(t *testing.T) {
 		w.Spec.MaxReplacements = 1
 		before := len(w.Sim.Journal())
 		_, err := w.Client.Connect(t.Context(), w.Spec, nil)
-		if err == nil || errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), "If the connection is still Pending, keep the private endpoint") {
+		if err == nil || errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), "If the connection is still Pending, the private endpoint was re-created") {
 			t.Errorf("error %v, want one with a remedy that condemns nothing", err)
 		}
 		if n := w.Writes(before); n != 0 {
