@@ -3,6 +3,7 @@ package endpoint_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,7 +43,10 @@ func TestAcceptInAnotherRegionIsAMismatch(t *testing.T) {
 		time.Sleep(time.Hour)
 		err = a.open(a.Client).Accept(t.Context(), nil)
 		if endpoint.CodeOf(err) != endpoint.CodeInvalidArgument || !errors.Is(err, endpoint.ErrMismatch) || !errors.Is(err, endpoint.ErrInvalidArgument) {
-			t.Errorf("got %q, want InvalidArgument and both sentinels: %v", endpoint.CodeOf(err), err)
+			t.Fatalf("got %q, want InvalidArgument and both sentinels: %v", endpoint.CodeOf(err), err)
+		}
+		if remedy := "in a virtual network in eastus2"; !strings.Contains(err.Error(), remedy) {
+			t.Errorf("got %v, want the remedy %q", err, remedy)
 		}
 	})
 }
