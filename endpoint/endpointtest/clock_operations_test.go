@@ -80,6 +80,9 @@ var operations = map[string]operation{
 	"Endpoint.Unregister":      withRegistration(func(s *subject) error { return s.handle.Unregister(s.ctx, nil) }),
 	"Endpoint.Verify":          withHandle(func(s *subject) error { return errOf(s.handle.Verify(s.ctx, nil)) }),
 	"Endpoint.WaitUntilActive": withHandle(func(s *subject) error { return s.handle.WaitUntilActive(s.ctx, nil) }),
+	"Endpoint.Unregister with NoWait": withRegistration(func(s *subject) error {
+		return s.handle.Unregister(s.ctx, &endpoint.UnregisterOptions{NoWait: true})
+	}),
 
 	"fleetfile.Export": func(s *subject) error { return errOf(fleetfile.Export(s.ctx, s.Client, nil)) },
 	"fleetfile apply and prune": func(s *subject) error {

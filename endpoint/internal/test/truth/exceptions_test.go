@@ -5,7 +5,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -45,10 +44,11 @@ func (d difference) exception() string {
 	refreshes := slices.Contains([]string{"Endpoint.Refresh", "EndpointService.Refresh", "EndpointService.Endpoint"}, d.call)
 	removesRegistration := d.call == "Endpoint.Unregister" || d.call == "Endpoint.Reject"
 	hidesProject := lasting && denied && d.fault.Cloud == "tidbcloud"
+	sameEffect := d.got.inClouds().only() && d.want.inClouds().only()
 	switch {
 	case d.got.only() && d.want.only("PrivateIPAddress", "ClusterState"):
 		return "an empty IP address or cluster state means that it is unknown"
-	case lasting && situations()[d.situation].changing():
+	case lasting && situations()[d.situation].changing() && sameEffect:
 		return "the clouds have changed during the retries, and the result shows their later state"
 	case lasting && refreshes && readsCluster:
 		return "a refresh keeps the last known cluster state during an outage, so that a monitor continues to work"
