@@ -14,6 +14,12 @@ import (
 func TestOneFleetIsSteppedInSeveralBubbles(t *testing.T) {
 	t.Parallel()
 	clouds := endpointtest.ForTest(t, &endpointtest.Options{Simulator: simulator.Options{Clock: simulator.Manual()}})
+	var client *endpoint.Client
+	synctest.Test(t, func(t *testing.T) {
+		var err error
+		client, err = clouds.NewClient()
+		fixture.Check(t, err)
+	})
 	var fleet endpoint.Fleet
 	for _, name := range []string{"orders", "billing"} {
 		spec, err := clouds.AddEndpoint(name, simulator.EndpointStateActive)
@@ -21,7 +27,7 @@ func TestOneFleetIsSteppedInSeveralBubbles(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			fixture.Check(t, fleet.Set(spec))
 			for range 2 {
-				step, err := clouds.Client.StepFleet(t.Context(), &fleet, nil)
+				step, err := client.StepFleet(t.Context(), &fleet, nil)
 				fixture.Check(t, err)
 				time.Sleep(time.Until(step.Next))
 			}
