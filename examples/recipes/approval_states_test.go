@@ -135,3 +135,21 @@ func TestDeclineWithAReadOnlyKey(t *testing.T) {
 		}
 	})
 }
+
+func TestWithdrawalOfAHiddenRegistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lag := simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{Simulator: simulator.Options{ReadLag: lag}})
+		id, ip := requestTwice(t, clouds)
+		service, err := clouds.ClientWithoutAzure.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+		wantErrorText(t, err, "")
+		wantErrorText(t, review(t.Context(), service, id, ip, true), "")
+		wantErrorText(t, withdraw(t.Context(), service, id), "not confirmed")
+		time.Sleep(2 * time.Minute)
+		// The stale list shows the new registration by now.
+		wantErrorText(t, withdraw(t.Context(), service, id), "")
+		if got := clouds.Simulator.Snapshot().Connections[0].State; got != "DELETING" {
+			t.Errorf("the registration is %s, want DELETING", got)
+		}
+	})
+}

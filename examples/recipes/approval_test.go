@@ -63,7 +63,7 @@ func review(ctx context.Context, service *endpoint.EndpointService, endpointID, 
 		switch status := ep.Status(); status {
 		case endpoint.StatusDiscovered, endpoint.StatusFailed, endpoint.StatusDeleting:
 		case endpoint.StatusNotRegistered:
-			return errors.New("the endpoint is not listed; if it is new, try again in a minute")
+			return errors.New("the endpoint is not listed in this node group; check its cluster and node group, or try again if it is new")
 		default:
 			return fmt.Errorf("the endpoint is %s and cannot be declined", status)
 		}
