@@ -16,7 +16,7 @@ func (s Situation) skipWait(action model.Action) (model.Action, error) {
 		return action, nil
 	case !s.listed():
 		return model.ActionNone, s.statusError(errs.OpDisconnect, failure.CodeNotFound,
-			"check the resource ID and the cluster. If the endpoint has just been accepted, the list may be stale, so try again in a few minutes")
+			"check the resource ID, the cluster and the node group. If the endpoint has just been accepted, the list may be stale, so try again in a few minutes")
 	}
 	return model.ActionNone, s.requireRecorded(errs.OpDisconnect)
 }

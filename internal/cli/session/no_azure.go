@@ -16,6 +16,6 @@ func (s *Session) Get(ctx context.Context, spec endpoint.Spec) (endpoint.Listed,
 	return e, &endpoint.Error{
 		Op: "read endpoint", Origin: endpoint.OriginTiDBCloud, Resource: spec.EndpointID.String(), Err: endpoint.ErrNotFound,
 		Found:  "TiDB Cloud does not list the endpoint",
-		Remedy: "check the resource ID and the cluster, and ask the endpoint's owner whether it is still being created or was rejected",
+		Remedy: "check the resource ID, the cluster and the node group, and ask the endpoint's owner whether it is still being created or was rejected",
 	}
 }
