@@ -174,6 +174,17 @@ cli:
       - status --no-azure
       - verify waiting --no-azure --ip 10.0.1.4
 
+  - name: wrong target
+    scenario:
+      clusters: [{name: shop, id: 1001}, {name: live, id: 1002}]
+      endpoints: [{name: waiting, cluster: live, state: Discovered}]
+    commands:
+      - disconnect waiting --cluster shop --no-azure --yes
+      - reject waiting --cluster shop --no-azure --yes
+      - status -A --subscription Production
+      - status -A --resource-group network/
+      - export -A --subscription Production
+
   - name: options
     scenario: *healthy
     commands:
