@@ -1,7 +1,6 @@
 package conformance
 
 import (
-	"flag"
 	"os"
 	"slices"
 	"strings"
@@ -33,11 +32,8 @@ var (
 // of the repository: without them the test is skipped.
 // -v shows the score, what is not covered and everything that differs.
 func TestConformance(t *testing.T) {
-	testsize.SkipIfShort(t)
+	testsize.SkipUnlessAllCases(t)
 	t.Parallel()
-	if flag.Lookup("test.run").Value.String() == "" {
-		t.Skip("thousands of interactions take seconds: name the test with -run, as CI does")
-	}
 	recordings := loadRecordings(t)
 	if len(recordings) == 0 {
 		if dir := os.Getenv(recordingsVariable); dir != "" {
