@@ -113,11 +113,12 @@ func watchLosses(t *testing.T, w *fixture.Site) func(advice string) {
 		}
 		existed := before.NetworkInterfaceID != "" && before.ProvisioningState != "Deleting"
 		replaced := existed && after.NetworkInterfaceID != before.NetworkInterfaceID
+		sameSettings := gocmp.Equal(settings.Tags, kept.Tags) && settings.PrivateIPAddress == kept.PrivateIPAddress
 		for mention, lost := range map[string]bool{
 			"old host name":    before.Connection.Host != "" && after.Connection.Host != before.Connection.Host,
 			"connection name":  replaced,
 			"open connections": replaced && before.ConnectionStatus == "Approved",
-			"no longer has":    replaced && !(gocmp.Equal(settings.Tags, kept.Tags) && settings.PrivateIPAddress == kept.PrivateIPAddress),
+			"no longer has":    replaced && !sameSettings,
 		} {
 			if lost && !strings.Contains(advice, mention) {
 				t.Errorf("the advice does not say %q: %s", mention, advice)

@@ -51,7 +51,7 @@ var calls = map[string]call{
 	"EndpointService.Refresh":               {"paused since", func(b *testbed) (any, error) { return b.service, b.service.Refresh(b.ctx, nil) }},
 	"EndpointService.WaitUntilActive":       {"new cluster", func(b *testbed) (any, error) { return b.service, b.service.WaitUntilActive(b.ctx, nil) }},
 	"EndpointService.Endpoint":              {"paused since", func(b *testbed) (any, error) { return b.service.Endpoint(b.ctx, b.id, nil) }},
-	"EndpointService.Verify":                {"request paused", func(b *testbed) (any, error) { return b.service.Verify(b.ctx, b.id, address, nil) }},
+	"EndpointService.Verify":                {"request paused", func(b *testbed) (any, error) { return b.service.Verify(b.ctx, b.id, address, nil) }}, //nolint:staticcheck // the rule covers deprecated calls too
 	"EndpointService.NewListEndpointsPager": {"Active", func(b *testbed) (any, error) { return b.service.NewListEndpointsPager(nil).NextPage(b.ctx) }},
 	"EndpointService.CreateEndpoint":        {"absent", func(b *testbed) (any, error) { return b.service.CreateEndpoint(b.ctx, b.Spec, nil) }},
 
@@ -62,7 +62,7 @@ var calls = map[string]call{
 	"Endpoint.Reject":            {"Discovered", func(b *testbed) (any, error) { return nil, b.handle.Reject(b.ctx, nil) }},
 	"Endpoint.Unregister":        {"other node group", func(b *testbed) (any, error) { return nil, b.handle.Unregister(b.ctx, nil) }},
 	"Endpoint.Unregister NoWait": {"Active", (*testbed).withdraw},
-	"Endpoint.Delete":            {"Failed", func(b *testbed) (any, error) { return nil, b.handle.Delete(b.ctx, nil) }},
+	"Endpoint.Delete":            {"Failed", func(b *testbed) (any, error) { return nil, b.handle.Delete(b.ctx, nil) }}, //nolint:staticcheck // the rule covers deprecated calls too
 
 	"Export":              {"WrongAddress", func(b *testbed) (any, error) { return fleetfile.Export(b.ctx, b.client, nil) }},
 	"NewPlan":             {"locked", func(b *testbed) (any, error) { return b.planFile(fleetfile.PlanOptions{Delete: true}) }},
