@@ -226,7 +226,8 @@ func (b *tab) fill(selector, text string) {
 	b.Helper()
 	b.run(chromedp.WaitVisible(selector, chromedp.ByQuery), chromedp.Focus(selector, chromedp.ByQuery))
 	b.eval(`document.querySelector(`+quoted(selector)+`).select()`, nil)
-	b.run(chromedp.KeyEvent("\b"), chromedp.SendKeys(selector, text, chromedp.ByQuery))
+	// chromedp.SendKeys reads the element's attributes without a lock, which races with their updates.
+	b.run(chromedp.KeyEvent("\b"), chromedp.Focus(selector, chromedp.ByQuery), chromedp.KeyEvent(text))
 }
 
 // choose picks an option by its value.
