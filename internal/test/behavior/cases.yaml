@@ -70,6 +70,7 @@ library:
     calls: *calls
   - {name: "Go, unused host names", states: *overlaps, calls: [clean up unused host names]}
   - {name: "Go, approval", states: *existing, calls: [Endpoint.Accept with IP address, Endpoint.Reject]}
+  - {name: "Go, withdrawal", states: *existing, calls: [Endpoint.Unregister with NoWait]}
   - name: Go, monitor
     timeout: 30.5s
     states: [80 endpoints]
@@ -122,6 +123,7 @@ library:
       - Endpoint.Refresh
       - Endpoint.Reject
       - Endpoint.Unregister
+      - Endpoint.Unregister with NoWait
       - Endpoint.Verify with IP address
       - Endpoint.WaitUntilActive
   - {name: "Go, without Azure and mock", withoutAzure: true, mock: error, states: [no endpoint, Discovered, Active], calls: *approver}
@@ -171,6 +173,7 @@ cli:
       - reject waiting --dry-run
       - reject waiting --no-azure --yes
       - reject waiting --yes
+      - service --no-azure
       - status --no-azure
       - verify waiting --no-azure --ip 10.0.1.4
 

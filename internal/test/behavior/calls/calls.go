@@ -70,6 +70,9 @@ var calls = map[string]call{
 	"Endpoint.Unregister": func(ctx context.Context, f *fixture) (string, error) {
 		return f.remaining(f.endpoint.Unregister(ctx, nil))
 	},
+	"Endpoint.Unregister with NoWait": func(ctx context.Context, f *fixture) (string, error) {
+		return f.remaining(f.endpoint.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true}))
+	},
 	"Endpoint.Verify": func(ctx context.Context, f *fixture) (string, error) {
 		return "", verified(f.endpoint.Verify(ctx, nil))
 	},
