@@ -64,7 +64,10 @@
 //
 // The client interrupts a working connection only if you request its removal with
 // [Client.Disconnect], [Client.ReconcileDisconnect], [Fleet.Remove], [Endpoint.Unregister]
-// or [Endpoint.Delete].
+// or [Endpoint.Delete], or by pruning with package fleetfile. With
+// [DeleteFindingsOptions].HostNamesUnused, [Client.DeleteFindings] can also delete a host name
+// that an application still uses. [Spec].MaxReplacements treats [StateWrongAddress] as broken,
+// even if an application connects through the IP address.
 //
 // Disconnect checks ownership first. If the private endpoint targets another service, or
 // differs from the subnet, IP address or network interface name that the spec sets,
@@ -128,8 +131,10 @@
 // and TiDB Cloud resources. For those, use package tidbcloud, package privatelink or the
 // vendors' SDKs.
 //
-// An endpoint that is FAILED, Rejected or Disconnected must be deleted and re-created,
-// because the TiDB Cloud API cannot update an endpoint and Azure cannot change its target.
+// The TiDB Cloud API cannot update a registration, and Azure cannot change an endpoint's target.
+// An endpoint whose connection is Rejected or Disconnected must be deleted and re-created. If the
+// registration is FAILED but the connection is Pending, keep the private endpoint, and call
+// [Endpoint.Reject] and then [Endpoint.Accept].
 //
 // An endpoint that was created with the service's alias is recognized as belonging to the
 // cluster only after TiDB Cloud lists it, initially as DISCOVERED.
