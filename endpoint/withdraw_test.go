@@ -139,6 +139,20 @@ func TestRemovalAtTheWrongNodeGroupNamesTheRightOne(t *testing.T) {
 	}
 }
 
+func TestListedEndpointsWithdrawFromEveryNodeGroup(t *testing.T) {
+	t.Parallel()
+	asApprover(t, simulator.EndpointStateGone, func(a approver) {
+		a.addInSecondGroup(simulator.EndpointStateActive)
+		a.wantRegistrations("ACTIVE ACTIVE")
+		all, err := a.ClientWithoutAzure.List(a.t.Context(), nil)
+		a.check(err)
+		for _, listed := range all {
+			a.want("", 0, withdrawing(listed.Endpoint))
+		}
+		a.wantRegistrations("DELETING DELETING")
+	})
+}
+
 func TestRemovalIgnoresOtherNodeGroups(t *testing.T) {
 	t.Parallel()
 	t.Run("the caller has specified the node group", func(t *testing.T) {
