@@ -68,7 +68,7 @@ func TestWordsOfCommands(t *testing.T) {
 	root := newRoot(&base.App{Machine: m})
 	const advice endpoint.Advice = "replace it[ with {Spec.MaxReplacements}]"
 	for command, end := range map[string]string{
-		"connect": " with --max-replacements", "fleet": " with maxReplacements in the fleet file",
+		"connect": " with the command that tidbprivatelink inspect prints", "fleet": " with maxReplacements in the fleet file",
 		"status": " with the command that tidbprivatelink inspect prints", "inspect": "",
 	} {
 		c, _, err := root.Find([]string{command})

@@ -40,6 +40,8 @@ type Endpoint struct {
 	TagsUpdated bool
 	// TagDifference describes how the tags in Azure differed from the spec when the call ended, or is "".
 	TagDifference string
+	// LostSettings describes the settings that a replacement omits, if it may have deleted the private endpoint.
+	LostSettings []string
 	// FormerOwner is the owner of a private endpoint that may have been deleted for a replacement.
 	FormerOwner ownertag.Owner
 }
@@ -47,6 +49,18 @@ type Endpoint struct {
 // MayHaveDeleted reports whether the calls may have deleted the private endpoint or its registration.
 func (e Endpoint) MayHaveDeleted() bool {
 	return e.PrivateEndpoint != NotDeleted || e.Registration != NotDeleted
+}
+
+// LossWarnings returns a warning for each of LostSettings. Each has the old value, which Azure may have deleted.
+func (e Endpoint) LossWarnings() (warnings []string) {
+	for _, setting := range e.LostSettings {
+		if e.Created {
+			warnings = append(warnings, "the replacement has lost the "+setting)
+		} else {
+			warnings = append(warnings, "the unfinished replacement will lose the "+setting+" unless you specify it")
+		}
+	}
+	return warnings
 }
 
 // Record contains the effects of the calls that use its context. It is safe for concurrent use.

@@ -67,3 +67,13 @@ func acceptsDeletion(resp *http.Response) bool {
 	}
 	return resp.Request.Method == http.MethodDelete && resp.StatusCode < http.StatusMultipleChoices
 }
+
+// noteLostSettings records the settings of the private endpoint that its replacement does not get.
+func (r *Run) noteLostSettings() {
+	lost := model.LostSettings(r.endpoint.Settings(), r.spec)
+	r.effects.Note(r.endpoint.ID, func(e *effects.Endpoint) {
+		if e.LostSettings == nil { // a second replacement deletes only what the run has created
+			e.LostSettings = lost
+		}
+	})
+}

@@ -43,6 +43,7 @@ func (r *Run) keepOwner(mayHaveDeleted bool) {
 		r.replaced = true
 		r.state.NoteOwner(ownertag.OwnerOf(tags))
 		r.effects.Note(e.ID, func(o *effects.Endpoint) { o.FormerOwner = r.state.Owner })
+		r.noteLostSettings()
 	} else if !r.state.Deleted.Remove {
 		r.state.NoteOwner(ownertag.Owner{})
 	}

@@ -138,7 +138,7 @@ func (a *App) subnetOrigin() string {
 // connectTo makes the clients.
 func (a *App) connectTo(p parts) (*session.Session, error) {
 	s := p.session
-	s.Progress = progress.New(a.Log, p.now, progress.Options{Quiet: a.Quiet, Live: a.live, NoColor: a.Getenv(EnvNoColor) != ""})
+	s.Progress = progress.New(a.Log, p.now, progress.Options{Quiet: a.Quiet, Live: a.live, Width: a.proseWidth(), NoColor: a.Getenv(EnvNoColor) != ""})
 	s.Warn = a.Warn
 	s.SubnetOrigin = a.subnetOrigin()
 	s.NoAzure, s.FailFast = a.NoAzure, a.failFast

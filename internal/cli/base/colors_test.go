@@ -1,6 +1,7 @@
 package base
 
 import (
+	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -28,6 +29,25 @@ func TestTableColors(t *testing.T) {
 		}
 		if want := "NAME  STATE\ndb    " + test.want + "\n"; out.String() != want {
 			t.Errorf("%s: got %q, want %q", name, &out, want)
+		}
+	}
+}
+
+func TestFailureColors(t *testing.T) {
+	for noColor, want := range map[string]string{
+		"":  "\n\x1b[31mFailed\x1b[0m Region: wrong\n  Remedy: move it\n\x1b[31mError:\x1b[0m the disk is\n  full\n",
+		"1": "\nFailed Region: wrong\n  Remedy: move it\nError: the disk is\n  full\n",
+	} {
+		var out strings.Builder
+		env := map[string]string{EnvNoColor: noColor}
+		a := &App{Machine: Machine{Out: &out, Log: &out, Width: 20, LogWidth: 20, live: true, Getenv: func(name string) string { return env[name] }}}
+		a.Output = output.FormatTable
+		report := &output.Document{Table: func(io.Writer) {}, Failures: []output.Failure{{Cause: "Region: wrong", Remedy: "move it"}}}
+		if err := a.Print(report); err != nil {
+			t.Fatal(err)
+		}
+		if got := out.String() + a.errorText(nil, []error{errors.New("the disk is full")}); got != want {
+			t.Errorf("NO_COLOR=%s: got %q, want %q", noColor, got, want)
 		}
 	}
 }

@@ -41,8 +41,10 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 	if err == nil || code == exit.Pending {
 		return // the output says it all
 	}
-	words := WordsOf(c)
-	maps.Copy(words, a.words) // the command may have explained a default
+	words := a.words // the command may have adapted them
+	if words == nil {
+		words = WordsOf(c)
+	}
 	if code == exit.TimedOut || code == exit.Interrupted {
 		delete(words, endpoint.TermAgain) // the command to resume is printed below
 	}
@@ -53,22 +55,14 @@ func (a *App) tell(c *cobra.Command, err error, code int) {
 		a.tellJSON(words, err, code)
 		return
 	}
-	label := "Error:"
-	if a.live && a.Getenv(EnvNoColor) == "" {
-		label = "\x1b[31m" + label + "\x1b[0m"
-	}
 	problems := reported(words, err, code)
-	for i, one := range problems {
-		p := words.Problem(one)
-		_, _ = fmt.Fprintf(a.Log, "%s %s\n", label, plainLines(p.Text))
-		sharedWithNext := i+1 < len(problems) && words.Problem(problems[i+1]).Remedy == p.Remedy
-		if p.Remedy != "" && !sharedWithNext {
-			_, _ = fmt.Fprintf(a.Log, "  Remedy: %s\n", plainLines(p.Remedy))
-		}
+	if a.Causes != nil {
+		problems = append(problems, reported(words, a.Causes, code)...)
 	}
+	_, _ = fmt.Fprint(a.Log, a.errorText(a.WithoutSuggested(words, code), problems))
 	switch code {
 	case exit.Usage:
-		_, _ = fmt.Fprintf(a.Log, "Run '%s --help' for usage.\n", c.CommandPath())
+		a.Instruct(fmt.Sprintf("Run '%s --help' for usage.\n", c.CommandPath()))
 	case exit.TimedOut, exit.Interrupted:
 		a.tellHowToGoOn(err, code)
 	}
@@ -96,7 +90,7 @@ func plainLines(text string) string {
 // tellHowToGoOn repeats the command line: what was begun is found again.
 func (a *App) tellHowToGoOn(err error, code int) {
 	why, remedy := a.howToResume(err, code)
-	_, _ = fmt.Fprintln(a.Log, strings.TrimSpace(why+" "+remedy))
+	a.Instruct(strings.TrimSpace(why+" "+remedy) + "\n")
 }
 
 // howToResume explains why a command stopped early, and how to resume it.
@@ -147,6 +141,10 @@ func withoutTimeout(args []string) (kept []string) {
 	return kept
 }
 
+// RepairFromInspect names the replacement of an endpoint. Adding only --max-replacements to a command would
+// lose the settings that the command does not specify.
+const RepairFromInspect = "the command that " + problem.Program + " inspect prints"
+
 // WordsOf returns the names that remedies use for a command. It omits the settings that the command
 // has no flag for, and TermRefresh, because every command reads the endpoint again. TermUnregister gets its
 // command only when the endpoint is known.
@@ -159,7 +157,7 @@ func WordsOf(c *cobra.Command) problem.Words {
 		endpoint.TermInspect:          problem.Program + " inspect",
 		endpoint.TermAwaitService:     problem.Program + " service --wait",
 		endpoint.TermAwaitEndpoint:    problem.Program + " status ENDPOINT --wait",
-		endpoint.TermMaxReplacements:  "the command that " + problem.Program + " inspect prints",
+		endpoint.TermMaxReplacements:  RepairFromInspect,
 		endpoint.TermDeleteInAzure:    "az network private-endpoint delete",
 		endpoint.TermAgain:            "run the same command again",
 		endpoint.TermFailFast:         "--fail-fast",
@@ -189,6 +187,9 @@ func WordsOf(c *cobra.Command) problem.Words {
 		} else if c.Flags().Lookup(setting.flag) != nil {
 			w[term] = "--" + setting.flag
 		}
+	}
+	if limit, err := c.Flags().GetInt("max-replacements"); err == nil && limit == 0 {
+		w[endpoint.TermMaxReplacements] = RepairFromInspect
 	}
 	return w
 }

@@ -27,6 +27,8 @@ type Machine struct {
 	live bool
 	// Width is that of the terminal that out is, in characters; 0 if it is none.
 	Width int
+	// LogWidth is the width of the terminal that Log is, or 0 if Log is not a terminal.
+	LogWidth int
 	// noEscapes reports that Out is a terminal that prints escape sequences as text.
 	noEscapes bool
 	// Hidden writes a question and reads an answer that is not shown; nil unless asks.
@@ -56,6 +58,9 @@ func ThisMachine() Machine {
 	m.Interruptible = interruptible
 	m.Hangup = surviveTerminal()
 	m.live = isScreen(os.Stderr) && enableEscapes(os.Stderr)
+	if isScreen(os.Stderr) {
+		m.LogWidth, _, _ = term.GetSize(int(os.Stderr.Fd()))
+	}
 	if isScreen(os.Stdout) {
 		m.Width, _, _ = term.GetSize(int(os.Stdout.Fd()))
 		m.noEscapes = !enableEscapes(os.Stdout)

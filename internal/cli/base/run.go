@@ -35,6 +35,8 @@ type App struct {
 	ResumeFlags []string
 	// Suggestion is printed after the output and any error.
 	Suggestion Suggestion
+	// Causes are the failures that the command's error only counts. They are printed below it on a terminal.
+	Causes error
 	// ResumeAdvice introduces the command line if running it again is not enough to resume.
 	ResumeAdvice string
 	// Finished means that an interrupted command has nothing left to resume.
@@ -85,7 +87,7 @@ func Execute(ctx context.Context, args []string, m Machine, root func(*App) *cob
 	}
 	code := exit.Of(err)
 	a.tell(command, err, code)
-	a.printSuggestion(code)
+	a.Instruct(a.suggestionText(code))
 	return code
 }
 
@@ -160,6 +162,7 @@ func (a *App) carryOut(ctx context.Context, v Command, args []string) (err error
 	s.Words = a.words
 	if a.simulator.on {
 		a.noteSimulated()
+		s.DiscardsState = a.simulator.file == ""
 		if a.profile != "" {
 			a.Warn("--profile is ignored because the built-in simulator has its own defaults; to test a profile, use privatelinksim")
 		}
@@ -226,17 +229,19 @@ func (a *App) Print(d *output.Document) error {
 	if err != nil {
 		return err
 	}
+	var failures string
 	if a.Output == output.FormatTable && a.Width > 0 && !a.Wide && !d.Whole {
 		switch {
 		case d.FullIDs:
 			text = output.WrappedLines(text, a.Width)
-		case d.Rows == nil:
+		case !d.HasScreenLayout():
 			text = output.Brief(text, a.Width)
 		default:
-			text = output.Fitted(d.Rows, a.Width, a.OutColors())
-			if d.Title != "" {
-				text = output.Brief(failure.Plain(d.Title), a.Width) + text
+			text = output.Brief(failure.Plain(d.Title), a.Width)
+			if d.Rows != nil {
+				text += output.Fitted(d.Rows, a.Width, a.OutColors())
 			}
+			failures = output.FailureText("Failed", d.Failures, a.Width, a.OutColors())
 			for _, note := range d.Notes {
 				if note == "" || output.IsCommand(note) {
 					text += note + "\n"
@@ -251,6 +256,9 @@ func (a *App) Print(d *output.Document) error {
 	for _, warning := range d.Warnings {
 		a.Warn(warning)
 	}
+	if err == nil && failures != "" { // after the warnings, so that a suggested command follows its remedy
+		_, err = io.WriteString(a.Out, "\n"+failures)
+	}
 	if isClosedPipe(err) {
 		return exit.ErrOutputClosed
 	}
@@ -258,7 +266,7 @@ func (a *App) Print(d *output.Document) error {
 		return fmt.Errorf("cannot write output: %w", err)
 	}
 	if a.Output == output.FormatTable && !a.Quiet {
-		fmt.Fprint(a.Log, d.Next)
+		a.Instruct(d.Next)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (a *App) noteSimulated() {
 
 // logLine prints one message to stderr: after a label, or with -o json as a JSON field.
 func (a *App) logLine(field, label, text string) {
-	line := label + failure.Plain(text) + "\n"
+	line := output.Prose(label+failure.Plain(text), a.proseWidth(), 2) + "\n"
 	if a.Output == output.FormatJSON {
 		line = jsonLine(map[string]string{field: text})
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
@@ -73,9 +74,9 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	}
 	next := suggest.New(a, s)
 	next.NameDeletions(report.Service, report.Endpoint)
-	if err := failedChecks(s, report); err != nil {
+	if !report.OK() {
 		a.Suggestion.Hint = next.HintAfterChecks(report.Service, report.Endpoint)
-		return nil, err
+		return nil, failedChecks(a.WithoutSuggested(s.Words, exit.Failed).Report(*report))
 	}
 	if s.NoAzure {
 		o.warnOfUnchecked(ctx, s, next, report)
@@ -186,9 +187,9 @@ func (o acceptOptions) plan(ctx context.Context, s *session.Session, report *end
 }
 
 // failedChecks returns an error for each failed check of a report, with that check's code and remedy.
-func failedChecks(s *session.Session, report *endpoint.Report) error {
+func failedChecks(report endpoint.Report) error {
 	var failed []error
-	for _, check := range s.Words.Report(*report).Checks {
+	for _, check := range report.Checks {
 		repeatsEarlierCheck := check.ResponseCode != "" && len(failed) > 0
 		if check.Outcome != endpoint.OutcomeFailed || repeatsEarlierCheck {
 			continue

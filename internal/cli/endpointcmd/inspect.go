@@ -2,8 +2,8 @@ package endpointcmd
 
 import (
 	"context"
-	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
@@ -74,20 +75,25 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 				options.CA = authority
 			}
 			report, err := s.Client.Inspect(ctx, spec, &options)
-			if err == nil && report.Reachable() && !a.Quiet {
-				s.Progress.Stop()
-				fmt.Fprint(a.Log, a.ClientNote(ctx))
+			if err != nil {
+				return nil, err
 			}
-			d, err := checked(s, report, err)
-			if d != nil {
-				next := suggest.New(a, s).WithFlags(w)
-				a.Suggestion = next.AfterInspect(ctx, spec, report)
-				view := d.Data.(views.Report)
-				view.Command = a.Suggestion.Command
-				d.Data = view
-				if view.Command != "" && suggest.Acceptable(report.Service, report.Endpoint) { // scripts keep getting connect
-					a.Suggestion = suggestAccept(next, report, w.IP)
-				}
+			if report.Reachable() && !a.Quiet {
+				s.Progress.Stop()
+				a.Instruct(a.ClientNote(ctx))
+			}
+			selection.ExplainMissing(ctx, s, spec, report)
+			next := suggest.New(a, s).WithFlags(w)
+			a.Suggestion = next.AfterInspect(ctx, spec, report)
+			command := a.Suggestion.Command
+			if command != "" && suggest.Acceptable(report.Service, report.Endpoint) { // scripts keep getting connect
+				a.Suggestion = suggestAccept(next, report, w.IP)
+			}
+			d, err := checked(a, s, report)
+			view := d.Data.(views.Report)
+			view.Command = command
+			d.Data = view
+			if !a.OneScreen() || !slices.ContainsFunc(report.Checks, lacksRecord) { // that check's remedy says the same
 				d.Warnings = views.NoAddressWarning(report.Endpoint.Connection)
 			}
 			return d, err
@@ -95,12 +101,13 @@ Run it on the machine that needs the connection. The exit code is 3 if a check f
 	})
 }
 
-// checked returns what to print for a report.
-func checked(s *session.Session, r *endpoint.Report, err error) (*output.Document, error) {
-	if err != nil {
-		return nil, err
-	}
-	report := s.Words.Report(*r)
+func lacksRecord(c endpoint.Check) bool {
+	return c.Name == endpoint.CheckNameHostName && c.Code == endpoint.CodeNotFound
+}
+
+// checked returns what to print for a report. The run's suggestion must be set.
+func checked(a *base.App, s *session.Session, r *endpoint.Report) (*output.Document, error) {
+	report := a.WithoutSuggested(s.Words, exit.Pending).Report(*r)
 	d, err := views.ReportDocument(&report)
 	d.Names, d.Cluster = []string{r.ResourceID}, r.Service.NodeGroup.Cluster
 	for _, check := range report.Checks {

@@ -92,8 +92,7 @@ func (o verifyOptions) run(ctx context.Context, a *base.App, s *session.Session,
 	if s.NoAzure {
 		warnOfSharedAddress(ctx, s, report, o.ip)
 	}
-	d, err := checked(s, report, nil)
-	d.Whole = s.NoAzure && !report.OK() // a remedy can contain a command, whose resource ID must not be shortened
+	d, err := checked(a, s, report)
 	if views.AwaitsDecision(status) {
 		views.ShowRequest(d, report.Endpoint, requestMessage(ctx, s, report.Endpoint))
 	}
@@ -133,7 +132,11 @@ func (o verifyOptions) verify(ctx context.Context, s *session.Session, text stri
 	if err != nil {
 		return nil, err
 	}
-	return service.Verify(ctx, spec.EndpointID.String(), o.ip, nil)
+	report, err := service.Verify(ctx, spec.EndpointID.String(), o.ip, nil)
+	if err == nil {
+		selection.ExplainMissing(ctx, s, spec, report)
+	}
+	return report, err
 }
 
 // suggestAccept returns the command that accepts the endpoint of a report.

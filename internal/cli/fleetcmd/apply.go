@@ -30,7 +30,7 @@ func (c *command) confirm(ctx context.Context) error {
 	switch items := c.run.PlanDeletions(); {
 	case !c.yes && limit == nil:
 		items = append(c.run.PlanEntries(ctx), items...)
-		text = c.review(ctx, fleetrun.Summarize(items), items)
+		text = c.review(ctx, fleetrun.Summarize(items), items, items)
 	case !c.yes || !c.app.Quiet:
 		text = fleetrun.Overview(items)
 	}
@@ -56,7 +56,8 @@ func (c *command) confirm(ctx context.Context) error {
 
 // apply applies the file, and returns the results.
 func (c *command) apply(ctx context.Context) (*output.Document, error) {
-	entries, deletions, err := c.run.Apply(ctx, c.progress())
+	var problems fleetdoc.Problems
+	entries, deletions, err := c.run.Apply(ctx, c.progress(&problems))
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +89,11 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		c.app.Finished = true
 		return d, ctx.Err() // the exit code must still stop the caller's script
 	}
-	if err != nil && ctx.Err() == nil && !c.app.Quiet {
+	switch {
+	case err == nil, c.app.Quiet:
+	case c.app.OneScreen() && ctx.Err() != nil:
+		c.app.Causes = problems.Err()
+	case !c.app.OneScreen() && ctx.Err() == nil: // the progress has stated the causes
 		verb := "connect"
 		if c.Adopt || c.AdoptFrom != "" {
 			verb = "connect or adopt"
@@ -137,12 +142,15 @@ func failedTo(verb string, items []fleetrun.Item) []string {
 	return nil
 }
 
-// progress counts the results, and prints each kind of failure as soon as it occurs.
-func (c *command) progress() fleetrun.Progress {
-	var printed fleetdoc.Problems
+// progress counts the results, and collects the failures in problems. It reports each kind of failure as soon
+// as it occurs. A screen gets the details after the table, which could push them out of view.
+func (c *command) progress(problems *fleetdoc.Problems) fleetrun.Progress {
 	display := c.session.Progress
 	report := func(item fleetrun.Item) {
-		if printed.Add(item.Location, item.Err) {
+		switch isNew := problems.Add(item.Location, item.Err); {
+		case isNew && c.app.OneScreen():
+			display.Print("fleet", fmt.Sprintf("%s failed (%s); the details follow the result", item.Spec.EndpointID.Name, problem.Code(item.Err)))
+		case isNew:
 			display.Print("fleet", output.ResourceIDs.ReplaceAllString(c.viewError(item).String(), "$1"))
 		}
 	}

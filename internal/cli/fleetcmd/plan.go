@@ -17,7 +17,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
@@ -34,6 +36,7 @@ func (c *command) plan(ctx context.Context) (*output.Document, error) {
 	for _, item := range shown {
 		d.Cells = append(d.Cells, c.planRow(item))
 	}
+	err := errors.Join(c.run.CheckLimit(), errorOf(ctx, all)) // before the screen relies on its causes
 	var text string
 	switch {
 	case !slices.ContainsFunc(all, func(item fleetrun.Item) bool { return !failure.Malformed(item.Err) }): // the error explains why there is no plan
@@ -43,7 +46,6 @@ func (c *command) plan(ctx context.Context) (*output.Document, error) {
 		text = c.log(ctx, summary, shown)
 	}
 	d.Table = func(w io.Writer) { _, _ = io.WriteString(w, text) }
-	err := errors.Join(c.run.CheckLimit(), errorOf(ctx, all))
 	if err == nil && summary.Unchanged < len(all) {
 		err = exit.ErrPending
 	}
@@ -92,24 +94,44 @@ func (c *command) screen(ctx context.Context, cluster string, summary fleetrun.S
 	}
 	if rows := [][]string{{"ENDPOINT", "STATE", "OWNER", "ACTIONS"}}; len(items) > 0 {
 		for _, item := range items {
-			rows = append(rows, slices.Insert(c.planRow(item), 2, item.Owner))
+			row := c.planRow(item)
+			if item.Err != nil {
+				row[2] = "see below"
+			}
+			rows = append(rows, slices.Insert(row, 2, item.Owner))
 		}
 		distinguishNames(rows[1:], items)
 		table += output.Fitted(rows, width, colors)
 	}
-	review := output.Brief(c.shortened(c.review(ctx, summary, items), items), width)
+	review := output.Brief(c.shortened(c.review(ctx, summary, items, c.notInError(ctx, items)), items), width)
 	if colors {
 		review = destructive.ReplaceAllString(review, "\x1b[1;31m$0\x1b[0m")
 	}
 	return paragraphs(table, review)
 }
 
+// notInError returns the items without those whose cause the command's error states on the same screen. The
+// error names only the first entry with each kind of problem, and it has no causes after a timeout.
+func (c *command) notInError(ctx context.Context, items []fleetrun.Item) []fleetrun.Item {
+	if !c.app.OneScreen() || ctx.Err() != nil {
+		return items
+	}
+	var stated fleetdoc.Problems
+	return slices.DeleteFunc(slices.Clone(items), func(item fleetrun.Item) bool {
+		all := true
+		for _, cause := range problem.Leaves(item.Err) {
+			all = stated.Add(item.Location, cause) && all
+		}
+		return all
+	})
+}
+
 // destructive matches the lines of an overview that delete an endpoint.
 var destructive = regexp.MustCompile(`(?m)^  - .*`)
 
-// review returns the details of the changes, followed by their overview and the summary.
-func (c *command) review(ctx context.Context, summary fleetrun.Summary, items []fleetrun.Item) string {
-	return paragraphs(c.details(ctx, fleetrun.ForReview(items)), fleetrun.Overview(items)+headline(summary))
+// review returns the details of some items, followed by the overview of all items and the summary.
+func (c *command) review(ctx context.Context, summary fleetrun.Summary, items, detailed []fleetrun.Item) string {
+	return paragraphs(c.details(ctx, fleetrun.ForReview(detailed)), fleetrun.Overview(items)+headline(summary))
 }
 
 func (c *command) planRow(item fleetrun.Item) []string {

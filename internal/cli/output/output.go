@@ -57,9 +57,15 @@ type Document struct {
 	FullIDs  bool     // a terminal shows resource IDs in full
 	Footer   string   // follows a table that a terminal has shortened, and is not shortened itself
 
+	// Failures come last on a terminal, which then shows Title, Rows and Notes instead of Table.
+	Failures []Failure
+
 	Cluster string // ID of the one that a terminal names above all; "" for none
 	Heading string // which names it
 }
+
+// HasScreenLayout reports whether a terminal shows something other than Table.
+func (d *Document) HasScreenLayout() bool { return d.Rows != nil || d.Failures != nil }
 
 // Tabulate makes rows, the first of which is the header, the table of a document.
 func (d *Document) Tabulate(rows [][]string) *Document {

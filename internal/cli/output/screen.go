@@ -9,7 +9,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -200,45 +199,3 @@ func colored(state string) string {
 
 // ResourceIDs matches an Azure resource ID and captures the resource's name.
 var ResourceIDs = regexp.MustCompile(`(?i)/subscriptions/[^\s,;:()]*/([^\s,;:()/]+)`)
-
-// Brief replaces resource IDs with names, keeping different resources apart, and wraps the text to width.
-func Brief(text string, width int) string {
-	names := ShortNames(ResourceIDs.FindAllString(text, -1))
-	return WrappedLines(ResourceIDs.ReplaceAllStringFunc(text, func(id string) string { return names[id] }), width)
-}
-
-// WrappedLines wraps each line of a text to width.
-func WrappedLines(text string, width int) string {
-	var b strings.Builder
-	for line := range strings.Lines(text) {
-		b.WriteString(Wrapped(strings.TrimSuffix(line, "\n"), width, 2) + "\n")
-	}
-	return b.String()
-}
-
-// IsCommand reports whether a line is a command to copy, which must not be wrapped.
-func IsCommand(line string) bool {
-	return strings.HasPrefix(line, "  "+problem.Program+" ") || strings.HasPrefix(line, "  az ")
-}
-
-// Wrapped breaks a line between words. Continuation lines are indented by hang more spaces than the
-// first.
-func Wrapped(line string, width, hang int) string {
-	words := strings.TrimLeft(line, " ")
-	indent := strings.Repeat(" ", min(len(line)-len(words)+hang, width/2))
-	var b strings.Builder
-	for utf8.RuneCountInString(line) > width {
-		start := len(line) - len(strings.TrimLeft(line, " "))
-		at := start + strings.LastIndexByte(string([]rune(line[start:])[:width-start+1]), ' ')
-		if at < start { // a word that is longer than the line
-			next := strings.IndexByte(line[start:], ' ')
-			if next < 0 {
-				break
-			}
-			at = start + next
-		}
-		b.WriteString(strings.TrimRight(line[:at], " ") + "\n")
-		line = indent + strings.TrimLeft(line[at:], " ")
-	}
-	return b.String() + line
-}

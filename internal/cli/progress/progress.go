@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -24,6 +25,7 @@ type Display struct {
 	Quiet bool
 	live  bool // out can redraw its last line
 	color bool
+	width int
 	Named bool   // there is more than one endpoint
 	fleet *tally // nil for single endpoints
 	start time.Time
@@ -44,11 +46,12 @@ type Options struct {
 	Quiet   bool // print only what is passed to Above
 	Live    bool // the output is a terminal that can redraw its last line
 	NoColor bool
+	Width   int // to which lines are wrapped; 0 for no wrapping
 }
 
 // New returns a display that writes to out and measures time with now.
 func New(out io.Writer, now func() time.Time, o Options) *Display {
-	return &Display{out: out, now: now, Quiet: o.Quiet, live: o.Live, color: o.Live && !o.NoColor, start: now(), TallyStep: "fleet"}
+	return &Display{out: out, now: now, Quiet: o.Quiet, live: o.Live, width: o.Width, color: o.Live && !o.NoColor, start: now(), TallyStep: "fleet"}
 }
 
 // Event is for endpoint.ClientOptions.Progress.
@@ -115,8 +118,13 @@ func (p *Display) Print(step, text string) {
 		return
 	}
 	p.erase()
-	line := fmt.Sprintf("%7s  %s", p.elapsed(), p.dim(fmt.Sprintf("%-8s", step)))
-	fmt.Fprintf(p.out, "%s %s\n", line, failure.Plain(problem.WithoutGoNames(text)))
+	if p.width > 0 {
+		text = output.Shortened(text)
+	}
+	label := fmt.Sprintf("%-8s", step)
+	prefix := fmt.Sprintf("%7s  %s ", p.elapsed(), label)
+	line := output.Prose(prefix+failure.Plain(problem.WithoutGoNames(text)), p.width, len(strings.TrimLeft(prefix, " ")))
+	fmt.Fprintln(p.out, strings.Replace(line, label, p.dim(label), 1))
 	if p.live {
 		p.last = step
 		p.spin()

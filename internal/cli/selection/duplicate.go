@@ -15,13 +15,15 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// duplicateTimeout limits how long an unresponsive cloud can delay a command for the sake of a warning.
-const duplicateTimeout = 20 * time.Second
+// optionalSearch limits how long an unresponsive cloud can delay a command for the sake of a message.
+func optionalSearch(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(policy.WithRetryOptions(ctx, policy.RetryOptions{MaxRetries: -1}), 20*time.Second)
+}
 
 // warnOfDuplicate warns if spec is for a new endpoint, and another resource group has an endpoint with
 // the same name, subnet and node group. A failed read is not reported, because connect does not need it.
 func warnOfDuplicate(ctx context.Context, s *session.Session, spec endpoint.Spec) {
-	ctx, cancel := context.WithTimeout(policy.WithRetryOptions(ctx, policy.RetryOptions{MaxRetries: -1}), duplicateTimeout)
+	ctx, cancel := optionalSearch(ctx)
 	defer cancel()
 	id := spec.EndpointID
 	if _, err := inventory.Get(ctx, s.Azure, id); !errors.Is(err, endpoint.ErrNotFound) {

@@ -83,7 +83,7 @@ func Existing(ctx context.Context, s *session.Session, n locate.Names, text stri
 	}
 	e, err := s.Get(ctx, spec)
 	if Missing(e, err) {
-		err = cmp.Or(registeredElsewhere(ctx, s, spec), err)
+		err = cmp.Or(registeredElsewhere(ctx, s, spec), explainDiscarded(s, err))
 	}
 	return e, err
 }
@@ -91,15 +91,6 @@ func Existing(ctx context.Context, s *session.Session, n locate.Names, text stri
 // Missing reports whether a result of [Existing] means that the cluster was found, but not the endpoint.
 func Missing(e endpoint.Listed, err error) bool {
 	return e.Endpoint != nil && errors.Is(err, endpoint.ErrNotFound)
-}
-
-// registeredElsewhere returns an error if the node group has the name of a missing endpoint in another resource group.
-func registeredElsewhere(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
-	found := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
-	if others := found.matching(spec); found.tidbErr == nil && len(others) > 0 && !containsID(others, spec.EndpointID) {
-		return notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
-	}
-	return nil
 }
 
 // listedAs returns the ID of the endpoint that TiDB Cloud lists under a name, within the selected

@@ -23,6 +23,8 @@ type Session struct {
 	// NoAzure means that Client has only the API key, and that Azure sends no request.
 	NoAzure  bool
 	FailFast bool
+	// DiscardsState means that the built-in simulator runs without a state file.
+	DiscardsState bool
 	// SubnetOrigin is where Defaults.Subnet comes from, for messages.
 	SubnetOrigin string
 	// NamedElsewhere contains the IDs of the clusters that a name has selected outside the default project.

@@ -108,11 +108,17 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 		err = found.Endpoint.WaitUntilActive(ctx, nil)
 	}
 	service, e := found.Service, found.Endpoint.Snapshot()
-	d := views.EndpointDocument(service, e)
-	views.ShowRequest(d, e, found.RequestMessage)
+	if reason := views.Outage(service, e); wait && err == nil && reason != "" {
+		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
+	}
 	next := suggest.New(a, s)
 	next.NameDeletions(service, e)
-	d.Next = next.Hint(service, e)
+	d, hint := views.EndpointDocument(service, e), next.Hint(service, e)
+	if statesCause := errors.Is(err, endpoint.ErrUnusable) || errors.Is(err, endpoint.CodeNotReady); statesCause && a.OneScreen() {
+		d, hint = views.EndpointAboveError(service, e), next.HintAfterCause(service, e)
+	}
+	views.ShowRequest(d, e, found.RequestMessage)
+	d.Next = hint
 	if endpoint.StateOf(service, e) == endpoint.StateOtherService {
 		warning, hasCommand := belongsElsewhere(ctx, s, next, service, e)
 		if d.Warnings = []string{warning}; hasCommand {
@@ -123,9 +129,6 @@ func show(ctx context.Context, a *base.App, s *session.Session, n locate.Names, 
 		d.Warnings = views.PausedWarning(service)
 	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(e.Connection)...)
-	if reason := views.Outage(service, e); wait && err == nil && reason != "" {
-		err = failure.Mark(endpoint.CodeNotReady, errors.New("the endpoint is accepted but does not work: "+reason))
-	}
 	if err != nil {
 		a.Suggestion.Hint, d.Next = d.Next, "" // the hint follows the error
 	}

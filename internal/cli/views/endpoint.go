@@ -42,7 +42,20 @@ func NewEndpoint(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) 
 }
 
 func EndpointDocument(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) *output.Document {
+	return endpointDocument(NewEndpoint(service, e), e)
+}
+
+// EndpointAboveError is [EndpointDocument] for a screen on which an error states the cause.
+func EndpointAboveError(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapshot) *output.Document {
+	if e.Connection.Status == endpoint.StatusFailed {
+		e.Connection.Message = ""
+	}
 	view := NewEndpoint(service, e)
+	view.Reason = ""
+	return endpointDocument(view, e)
+}
+
+func endpointDocument(view Endpoint, e endpoint.EndpointSnapshot) *output.Document {
 	inAzure := cmp.Or(string(e.ProvisioningState), "not there")
 	if azureSkipped(e) {
 		inAzure, view.PrivateIPAddress = "not checked", e.Connection.PrivateIPAddress

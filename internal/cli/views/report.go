@@ -57,6 +57,9 @@ func ReportDocument(r *endpoint.Report) (_ *output.Document, err error) {
 		}
 		d.Notes = conclusions(*r)
 	}
+	if !r.OK() {
+		d.Title, d.Notes, d.Failures = r.ResourceID, otherChecks(*r), failedChecks(*r)
+	}
 	return d, err
 }
 

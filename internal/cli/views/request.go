@@ -37,7 +37,7 @@ func ShowRequest(d *output.Document, e endpoint.EndpointSnapshot, message string
 		table(w)
 		_, _ = io.WriteString(w, MessageText(message))
 	}
-	if d.FullIDs = d.Rows == nil; !d.FullIDs {
-		d.Footer = RequestText(e.ID.String(), message) // a terminal shows Rows instead of Table
+	if d.FullIDs = !d.HasScreenLayout(); !d.FullIDs {
+		d.Footer = RequestText(e.ID.String(), message)
 	}
 }

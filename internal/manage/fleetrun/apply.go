@@ -121,6 +121,7 @@ func (r *Run) connect(ctx context.Context, progress Progress) []Item {
 	}
 	r.warnOfTags(entries, record)
 	r.warnOfLostOwners(entries, record)
+	r.warnOfLostSettings(entries, record)
 	r.warnOfCreated(ctx, entries, record)
 	return entries
 }
@@ -184,4 +185,15 @@ func (r *Run) withoutJoinedGroups(specs []endpoint.Spec) []endpoint.Spec {
 		})
 	}
 	return specs
+}
+
+// warnOfLostSettings reports the settings of replaced endpoints that their entries omit.
+func (r *Run) warnOfLostSettings(entries []Item, record *effects.Record) {
+	losses := groups{}
+	for _, item := range entries {
+		for _, warning := range record.Of(item.Spec.EndpointID).LossWarnings() {
+			losses.add(warning, item.Spec)
+		}
+	}
+	r.warnOfEach(losses, "%s")
 }

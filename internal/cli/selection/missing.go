@@ -1,0 +1,66 @@
+package selection
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+)
+
+// The library advises creating a missing endpoint. That is wrong if a default has selected the wrong resource
+// group, or if the simulator has discarded the endpoint.
+
+const keepSimulatorState = "the simulator has kept nothing from earlier commands. To keep its state, pass --simulator=FILE to each command"
+
+// ExplainMissing corrects the remedies of a report about an endpoint that neither cloud has.
+func ExplainMissing(ctx context.Context, s *session.Session, spec endpoint.Spec, r *endpoint.Report) {
+	if r.State != endpoint.StateAbsent {
+		return
+	}
+	ctx, cancel := optionalSearch(ctx)
+	defer cancel()
+	var remedy string
+	switch others := elsewhere(ctx, s, spec); {
+	case len(others) > 0:
+		remedy = "the cluster has an endpoint of this name in another resource group. If you meant that endpoint, pass its resource ID: " + strings.Join(others, " or ")
+	case s.DiscardsState:
+		remedy = keepSimulatorState
+	default:
+		return
+	}
+	needEndpoint := []endpoint.CheckName{endpoint.CheckNameProvisioned, endpoint.CheckNameActive, endpoint.CheckNameTiDBCloud}
+	for i, check := range r.Checks {
+		if check.Outcome == endpoint.OutcomeFailed && slices.Contains(needEndpoint, check.Name) {
+			r.Checks[i].Remedy = remedy
+		}
+	}
+}
+
+// explainDiscarded corrects the remedy of the error for a missing endpoint.
+func explainDiscarded(s *session.Session, err error) error {
+	var missing *endpoint.Error
+	if s.DiscardsState && errors.As(err, &missing) {
+		missing.Remedy = keepSimulatorState
+	}
+	return err
+}
+
+// registeredElsewhere returns an error if the node group has the name of a missing endpoint in another resource group.
+func registeredElsewhere(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
+	if others := elsewhere(ctx, s, spec); len(others) > 0 {
+		return notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
+	}
+	return nil
+}
+
+// elsewhere returns the IDs of the node group's endpoints that have the name of a missing endpoint.
+func elsewhere(ctx context.Context, s *session.Session, spec endpoint.Spec) []string {
+	found := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
+	if others := found.matching(spec); found.tidbErr == nil && !containsID(others, spec.EndpointID) {
+		return others
+	}
+	return nil
+}
