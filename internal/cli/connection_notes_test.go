@@ -48,15 +48,17 @@ func TestNotesFitTheInstalledClient(t *testing.T) {
 		format = "connection-string --format "
 	)
 	for _, test := range []struct{ mysql, mariadb, line, want string }{
-		{oracle, "", format + "mysql-cli", ""},
+		{oracle, "", format + "mysql-cli", "Append --comments"},
 		{oracle, "", format + "mariadb-cli", "Oracle's MySQL client is installed"},
 		{oracle, "", "inspect", "--format mysql-cli"},
 		{maria, maria, format + "mysql-cli", "The MariaDB client is installed"},
-		{maria, maria, format + "mariadb-cli", ""},
+		{maria, maria, format + "mariadb-cli", "Append --comments"},
 		{"", maria, "inspect", "--format mariadb-cli"},
 		{"", "", format + "mysql-cli", "is for Oracle's MySQL client"},
-		{"", "", format + "mariadb-cli", ""},
+		{"", "", format + "mariadb-cli", "Append --comments"},
 		{"", "", "inspect", ""},
+		{oracle, "", "connect", " -p --comments\n"},
+		{maria, maria, "accept", " -p --comments\n"},
 		{"", "", format + "mycli", "read your password"},
 		{"", "", format + "pymysql", "enforces TLS only in version 1.2.0"},
 	} {

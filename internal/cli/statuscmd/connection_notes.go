@@ -34,15 +34,16 @@ func connectionNotes(ctx context.Context, m base.Machine, format endpoint.Format
 	case endpoint.FormatMySQLCLI:
 		switch m.InstalledClient(ctx) {
 		case base.ClientOracle:
-			return ""
+			return noteComments
 		case base.ClientMariaDB:
-			return "The MariaDB client is installed on this machine and does not support these options. Use --format " + base.FormatName(endpoint.FormatMariaDBCLI) + ".\n"
+			return "The MariaDB client is installed on this machine and does not support these options. Use --format " + base.FormatName(endpoint.FormatMariaDBCLI) + ".\n" + noteComments
 		}
-		return "This command is for Oracle's MySQL client. For the MariaDB client, which Debian and Ubuntu install as mysql, use --format " + base.FormatName(endpoint.FormatMariaDBCLI) + ".\n"
+		return "This command is for Oracle's MySQL client. For the MariaDB client, which Debian installs as mysql, use --format " + base.FormatName(endpoint.FormatMariaDBCLI) + ".\n" + noteComments
 	case endpoint.FormatMariaDBCLI:
 		if m.InstalledClient(ctx) == base.ClientOracle {
-			return "Oracle's MySQL client is installed on this machine and does not support these options. Use --format " + base.FormatName(endpoint.FormatMySQLCLI) + ".\n"
+			return "Oracle's MySQL client is installed on this machine and does not support these options. Use --format " + base.FormatName(endpoint.FormatMySQLCLI) + ".\n" + noteComments
 		}
+		return noteComments
 	case endpoint.FormatGoDriver:
 		return fmt.Sprintf(`Register the TLS configuration before you call sql.Open:
   ca, err := os.ReadFile(%q)
@@ -71,5 +72,8 @@ Azure drops idle connections. Append &keepAliveDelay=60000 for that adapter, or 
 	}
 	return ""
 }
+
+// The connection string lacks the option, because scripts append a password to its final -p.
+const noteComments = "Append --comments before you load a schema. Without it, some clients silently drop TiDB's AUTO_RANDOM and TTL clauses.\n"
 
 const notePython = "Azure drops idle connections. With SQLAlchemy, set pool_pre_ping=True and pool_recycle=180.\n"
