@@ -48,3 +48,34 @@ func TestRepairInEveryState(t *testing.T) {
 		}
 	}
 }
+
+func TestPausedClusterHidesNoDefect(t *testing.T) {
+	t.Parallel()
+	running, paused := ServiceSnapshot{ResourceID: "own"}, ServiceSnapshot{ResourceID: "own", ClusterState: "PAUSED"}
+	for _, e := range repairSnapshots() {
+		want := failure.Advice("resume the cluster in the TiDB Cloud console, then try again")
+		if Judge(Spec{}, running, e, Pairing{}).Defect != DefectNone {
+			want = Repair(running, e, Pairing{})
+		}
+		if got := Repair(paused, e, Pairing{}); got != want {
+			t.Errorf("%+v has the repair %q, want %q", e, got, want)
+		}
+	}
+}
+
+func TestFleetsAndControllersAreAdvisedNoClientCall(t *testing.T) {
+	t.Parallel()
+	for _, service := range []ServiceSnapshot{{ResourceID: "own"}, {ResourceID: "own", ClusterState: "DELETING"}} {
+		for _, e := range repairSnapshots() {
+			broken := Judge(Spec{}, service, e, Pairing{}).Defect != DefectNone || e.unapproved()
+			if !broken || e.ProvisioningState == privatelink.ProvisioningStateDeleting {
+				continue // they take the next step themselves
+			}
+			for _, caller := range []Caller{CallerFleet, CallerController} {
+				if got := RepairFor(caller, service, e, Pairing{}).String(); strings.Contains(got, "Client.") || strings.Contains(got, "Endpoint.") {
+					t.Errorf("%+v has the repair %q for caller %d", e, got, caller)
+				}
+			}
+		}
+	}
+}

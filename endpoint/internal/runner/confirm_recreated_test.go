@@ -32,12 +32,18 @@ func TestEndpointThatWasCreatedAgain(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
 					registered := w.Connect(t)
 					w.Recreate(t)
-					if allowed {
+					remedy := endpoint.TermUnregister
+					if verb == "Reconcile" {
+						remedy = endpoint.TermMaxReplacements
+					}
+					if !allowed {
+						if err := connect(t.Context(), w); !errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), string(remedy)) {
+							t.Errorf("error %v, want ErrUnusable and %s", err, remedy)
+						}
+					}
+					if allowed || remedy == endpoint.TermMaxReplacements {
 						w.Spec.MaxReplacements = 1
 					} else {
-						if err := connect(t.Context(), w); !errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), "Endpoint.Unregister") {
-							t.Errorf("error %v, want ErrUnusable", err)
-						}
 						fixture.Check(t, registered.Unregister(t.Context(), nil))
 					}
 					before := len(w.Sim.Journal())
