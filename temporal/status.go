@@ -23,7 +23,7 @@ type Status struct {
 	// Paused means that no step begins until Client.Resume.
 	Paused bool
 	// Ready, Working and Failed count the endpoints that are ready to use, those under
-	// way, and those at rest with an error.
+	// way, and those at rest with an error. Ready includes the endpoints of a paused cluster.
 	Ready, Working, Failed int
 	// PresumedReady, ReadyAsOf, Azure and TiDBCloud are those of [endpoint.FleetStep]: how many of
 	// Working and Failed were ready when they were last seen, the age of what is ready, and a cloud
@@ -37,8 +37,9 @@ type Status struct {
 	Pending int
 	// Waiting counts the endpoints under way by their next action.
 	Waiting map[endpoint.Action]int
-	// Message is why a step fails and is tried again, the remedy of the longest wait, the first
-	// error, what a cloud refuses with, or which tags Azure has otherwise; "" if there is none of them.
+	// Message is the error of a step that is being retried, the message of the member that has waited
+	// longest, the first member's error, or a cloud's error. Otherwise, it is a warning about a ready
+	// member, such as a paused cluster or tags that differ, or "". Do not depend on its wording.
 	Message string
 	// Retries counts the failed attempts of the running step, and Message has the last error.
 	// Only [Client.Status] sets it; the Status Query does not.

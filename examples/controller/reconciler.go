@@ -237,7 +237,7 @@ func nullIfEmpty(value string) any {
 
 // reportProgress sets the conditions for a step that is not the last, and returns the pause.
 func reportProgress(object *PrivateEndpoint, result endpoint.Reconciliation, works bool) time.Duration {
-	reason, message := string(result.Action), cmp.Or(result.Message, result.Action.String())
+	reason, message := string(result.Action), cmp.Or(result.Message, "the controller's current step is to "+result.Action.String())
 	setCondition(object, conditionProgressing, metav1.ConditionTrue, reason, message)
 	// An endpoint keeps working during a tag update, and a throttled or unconfirmed read proves nothing.
 	harmless := works || result.Action == endpoint.ActionConfirm && result.Looks < readsBeforeReplacement

@@ -17,6 +17,12 @@ func ClusterStopped(state tidbcloud.ClusterState) (remedy string, is error) {
 	return "", nil
 }
 
+// ClusterRunning reports whether a cluster in this state can accept connections.
+func ClusterRunning(state tidbcloud.ClusterState) bool {
+	stopped, _ := ClusterStopped(state)
+	return stopped == "" && state != tidbcloud.ClusterStateResuming
+}
+
 // ClusterChanging reports whether a cluster in this state becomes ACTIVE automatically.
 func ClusterChanging(state tidbcloud.ClusterState) bool {
 	switch state {

@@ -26,7 +26,7 @@ func (r Result) migrate(confirmAfter time.Duration) reconcileState {
 	switch {
 	case r.Action != model.ActionConfirm:
 	case r.Refused == "":
-		doubt = decide.Doubt{Conclusion: r.Message, Since: r.Since, Looks: r.Looks}
+		doubt = decide.Doubt{Conclusion: decide.ConclusionOf(r.Message), Since: r.Since, Looks: r.Looks}
 	default:
 		refused = decide.Doubt{Conclusion: string(r.Refused), Since: r.Since, Looks: r.Looks}
 		if r.Looks > 0 && (!r.Looked.IsZero() || time.Since(r.Since) < decide.ConfirmReads*decide.MaxRetryAfter) {
