@@ -13,6 +13,19 @@ import (
 // sentSecret is a secret in a request's body.
 type sentSecret string
 
+// spellings returns the forms in which a response can quote the secret, longest first. Only some
+// JSON encoders escape the characters &, < and >.
+func (s sentSecret) spellings() [][]byte {
+	inJSON := func(escapeHTML bool) []byte {
+		var quoted bytes.Buffer
+		encoder := json.NewEncoder(&quoted)
+		encoder.SetEscapeHTML(escapeHTML)
+		_ = encoder.Encode(string(s)) // any string can be encoded
+		return bytes.TrimSuffix(quoted.Bytes()[1:], []byte("\"\n"))
+	}
+	return [][]byte{inJSON(true), inJSON(false), []byte(s)}
+}
+
 // scrubPolicy removes the secret in a request from the reply, because a refusal may quote
 // it.
 type scrubPolicy struct{}
@@ -28,11 +41,7 @@ func (scrubPolicy) Do(req *policy.Request) (*http.Response, error) {
 	if err != nil {
 		return resp, err
 	}
-	escaped, err := json.Marshal(string(secret))
-	if err != nil {
-		return resp, err
-	}
-	for _, text := range [][]byte{[]byte(secret), escaped[1 : len(escaped)-1]} {
+	for _, text := range secret.spellings() {
 		payload = bytes.ReplaceAll(payload, text, []byte("REDACTED"))
 	}
 	resp.Body = io.NopCloser(bytes.NewReader(payload))
