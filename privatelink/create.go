@@ -20,8 +20,12 @@ type BeginCreatePrivateEndpointOptions struct {
 }
 
 // BeginCreatePrivateEndpoint creates a private endpoint and returns a poller whose result
-// is the endpoint with its private IP address. The poller does not wait for the service's
-// owner: the connection of the result is usually Pending.
+// is the endpoint. The poller does not wait for the service's owner, so the connection of the
+// result is usually Pending.
+//
+// The result normally has the private IP address. After a stale read, the address can be empty,
+// the state can still be Updating, or the poller can fail with [ErrNotFound]. In these cases, call
+// [Client.GetPrivateEndpoint] until it returns a Succeeded endpoint with an address.
 //
 // If the endpoint exists, the call overwrites it. For example, it removes every tag that the parameters
 // omit. To keep an existing endpoint, call [Client.GetPrivateEndpoint] first, and create the endpoint only

@@ -39,11 +39,20 @@
 // [Client.GetSubnet] requires Microsoft.Network/virtualNetworks/read, because a subnet's region is
 // a property of its virtual network.
 //
+// # Stale reads
+//
+// This client and its pollers trust each read, even if it is stale. Shortly after a change, they
+// can return an endpoint's earlier state, or fail to find a new endpoint or operation. Check again
+// before you act on such a result, or use package endpoint, which confirms what it reads.
+//
 // # Errors
 //
 // Every error is an [*Error] with the operation, the resource, the cause and usually a remedy. Use
 // [errors.Is] to test for a sentinel such as [ErrNotFound]. Transient errors, including timeouts
 // and throttling (HTTP 429), match [ErrTemporary].
+//
+// If the context ends between two polls, PollUntilDone returns the context's error instead of an
+// [*Error].
 //
 // # Limitations
 //

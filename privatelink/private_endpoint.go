@@ -19,7 +19,7 @@ type PrivateEndpoint struct {
 	// the endpoint; "" if the reply names none.
 	NetworkInterfaceID string
 	// PrivateIPAddress is the endpoint's address in its subnet; "" if Azure has not
-	// assigned one.
+	// assigned one, or if a stale read missed the network interface.
 	PrivateIPAddress string
 	// Connections are the endpoint's connections, of which there is usually one.
 	Connections []Connection

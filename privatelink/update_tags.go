@@ -47,6 +47,8 @@ func (o *BeginUpdatePrivateEndpointTagsOptions) matches(stored object) bool {
 // permission. The method therefore reads the endpoint and writes it back with If-Match. If the
 // endpoint changes in between, nothing is written and the error matches [ErrConflict].
 //
+// A stale read can also cause [ErrConflict], or a result that still has the old tags.
+//
 // The error matches [ErrNotFound] if the endpoint does not exist, and [ErrInvalidArgument] if the
 // tags are invalid.
 func (c *Client) BeginUpdatePrivateEndpointTags(ctx context.Context, id PrivateEndpointID, tags map[string]string, options *BeginUpdatePrivateEndpointTagsOptions) (*runtime.Poller[PrivateEndpoint], error) {

@@ -35,7 +35,7 @@ func changeHandler(c *Client, name, kind string) *pollHandler[Cluster] {
 	return &pollHandler[Cluster]{op: name, watched: watched{Kind: kind}, look: func(ctx context.Context, op string, t watched) (*http.Response, outcome[Cluster], error) {
 		cluster, resp, err := c.getCluster(ctx, op, t.ClusterID)
 		if errors.Is(err, ErrNotFound) {
-			return rawResponse(err), outcome[Cluster]{done: true, err: change.lost(op, t.ClusterID, "was deleted", err)}, nil
+			return rawResponse(err), outcome[Cluster]{done: true, err: notFoundWhilePolling(op, "cluster", clusterPath(t.ClusterID), err)}, nil
 		}
 		if err != nil {
 			return nil, outcome[Cluster]{}, err
@@ -52,14 +52,14 @@ func (change clusterChange) judge(op string, cluster Cluster) outcome[Cluster] {
 	case change.after:
 		return outcome[Cluster]{done: true, result: cluster}
 	case ClusterStateDeleting, ClusterStateDeleted:
-		return outcome[Cluster]{done: true, err: change.lost(op, cluster.ClusterID, "changed to "+string(cluster.State), nil)}
+		return outcome[Cluster]{done: true, err: change.lost(op, cluster.ClusterID, "changed to "+string(cluster.State))}
 	}
 	return outcome[Cluster]{}
 }
 
-func (change clusterChange) lost(op, clusterID, found string, cause error) *Error {
+func (change clusterChange) lost(op, clusterID, found string) *Error {
 	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster did not become " + string(change.after) + " because it " + found,
-		Remedy: "check who deleted the cluster", Err: errors.Join(ErrFailed, cause)}
+		Remedy: "check who deleted the cluster", Err: errors.Join(ErrFailed)}
 }
 
 // changeCluster starts a change and returns its poller. A failed request may still have started the

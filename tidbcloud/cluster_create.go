@@ -26,6 +26,9 @@ type BeginCreateClusterOptions struct {
 // cluster that is deleted meanwhile gives an error that matches [ErrFailed]; in any other
 // state the poller goes on. The service refuses a region without a project CIDR
 // (described).
+//
+// A stale read can miss the new cluster. The error then matches both [ErrFailed] and
+// [ErrNotFound], so check again before you create another cluster.
 func (c *Client) BeginCreateCluster(ctx context.Context, cluster Cluster, options *BeginCreateClusterOptions) (*runtime.Poller[Cluster], error) {
 	const name = "BeginCreateCluster"
 	handler := &pollHandler[Cluster]{op: name, watched: watched{Kind: kindClusterActive}, look: c.lookForActiveCluster}
@@ -52,7 +55,7 @@ func (c *Client) BeginCreateCluster(ctx context.Context, cluster Cluster, option
 func (c *Client) lookForActiveCluster(ctx context.Context, op string, t watched) (*http.Response, outcome[Cluster], error) {
 	cluster, resp, err := c.getCluster(ctx, op, t.ClusterID)
 	if errors.Is(err, ErrNotFound) {
-		return rawResponse(err), outcome[Cluster]{done: true, err: clusterLost(op, t.ClusterID, "was deleted", err)}, nil
+		return rawResponse(err), outcome[Cluster]{done: true, err: notFoundWhilePolling(op, "cluster", clusterPath(t.ClusterID), err)}, nil
 	}
 	if err != nil {
 		return nil, outcome[Cluster]{}, err
@@ -65,14 +68,14 @@ func judgeCreatedCluster(op string, cluster Cluster) outcome[Cluster] {
 	case ClusterStateActive:
 		return outcome[Cluster]{done: true, result: cluster}
 	case ClusterStateDeleting, ClusterStateDeleted:
-		return outcome[Cluster]{done: true, err: clusterLost(op, cluster.ClusterID, "changed to "+string(cluster.State), nil)}
+		return outcome[Cluster]{done: true, err: clusterLost(op, cluster.ClusterID, "changed to "+string(cluster.State))}
 	}
 	return outcome[Cluster]{}
 }
 
-func clusterLost(op, clusterID, found string, cause error) *Error {
+func clusterLost(op, clusterID, found string) *Error {
 	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: clusterPath(clusterID), Found: "the cluster did not become ACTIVE because it " + found,
-		Remedy: "check who deleted the cluster, then create it again", Err: errors.Join(ErrFailed, cause)}
+		Remedy: "check who deleted the cluster, then create it again", Err: errors.Join(ErrFailed)}
 }
 
 // ValidateClusterOptions are the optional parameters of

@@ -23,8 +23,9 @@ type DeleteClusterResponse struct {
 	// placeholder for future response values
 }
 
-// BeginDeleteCluster deletes a cluster. The poller is done when the cluster is gone or
-// DELETED. An unknown ID gives an error that matches [ErrNotFound].
+// BeginDeleteCluster deletes a cluster. The poller is done when the cluster is not found or is
+// DELETED. A stale read of a new cluster can finish the poller early. An unknown ID gives an
+// error that matches [ErrNotFound].
 func (c *Client) BeginDeleteCluster(ctx context.Context, clusterID string, options *BeginDeleteClusterOptions) (*runtime.Poller[DeleteClusterResponse], error) {
 	const name = "BeginDeleteCluster"
 	handler := &pollHandler[DeleteClusterResponse]{op: name, watched: watched{Kind: kindClusterDeleted}, look: c.lookForDeletedCluster}

@@ -33,6 +33,9 @@ type BeginUpdateClusterOptions struct {
 // BeginUpdateCluster renames a cluster or changes its nodes. The poller finishes when the cluster
 // is ACTIVE again. Database connections may drop while nodes are replaced or removed. If the
 // cluster is deleted during the operation, the error matches [ErrFailed].
+//
+// If the cluster was just created or changed, a stale read can finish the poller while the
+// cluster is still MODIFYING.
 func (c *Client) BeginUpdateCluster(ctx context.Context, clusterID string, update ClusterUpdate, options *BeginUpdateClusterOptions) (*runtime.Poller[Cluster], error) {
 	const name = "BeginUpdateCluster"
 	if options != nil && options.ResumeToken != "" {

@@ -59,11 +59,20 @@
 // The client then sends the request up to ten times. If it gives up, the error reports the number
 // of attempts and whether the context ended first.
 //
+// # Stale reads
+//
+// This client and its pollers trust each read, even if it is stale. Shortly after a change, they
+// can report a new resource as not found, or an operation as finished too early. Check again before
+// you act on such a result, or use package endpoint, which confirms what it reads.
+//
 // # Errors
 //
 // Every error is an [*Error] with the operation, the resource, the cause and a remedy. Use
 // [errors.Is] to test for a sentinel such as [ErrNotFound]. Transient errors match [ErrTemporary].
 // If the service returned an error response, use [errors.As] to get the [*azcore.ResponseError].
+//
+// If the context ends between two polls, PollUntilDone returns the context's error instead of an
+// [*Error].
 //
 // # Limitations
 //

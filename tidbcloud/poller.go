@@ -10,6 +10,8 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // watched is the resource that a poller watches. A resume token holds nothing else: no
@@ -129,6 +131,17 @@ func resumePoller[T any](c *Client, token string, h *pollHandler[T]) (*runtime.P
 			"pass the exact value that Poller.ResumeToken returned")
 	}
 	return poller, nil
+}
+
+// notFoundWhilePolling returns the error of a poller that cannot find its cluster or connection.
+// One read cannot distinguish a deleted resource from a new resource that is not visible yet.
+func notFoundWhilePolling(op, noun, resource string, cause error) *Error {
+	return &Error{
+		Op: op, Origin: failure.OriginTiDBCloud, Resource: resource,
+		Found:  "the " + noun + " was not found, but the read may be stale",
+		Remedy: "check the " + noun + " again before you change anything. If it is still missing after two minutes, find out why it was deleted",
+		Err:    errors.Join(ErrFailed, cause),
+	}
 }
 
 // rawResponse returns the response inside err, or nil.

@@ -25,8 +25,9 @@ type DeletePrivateEndpointConnectionResponse struct {
 }
 
 // BeginDeletePrivateEndpointConnection deletes a connection from TiDB Cloud. The private
-// endpoint itself stays. The poller is done when the connection is gone, as defined for
-// [ErrNotFound]. Unknown IDs give an error that matches [ErrNotFound].
+// endpoint itself stays. The poller is done when the connection is not found, as defined for
+// [ErrNotFound]. A stale read of a new connection can finish the poller early. Unknown IDs
+// give an error that matches [ErrNotFound].
 func (c *Client) BeginDeletePrivateEndpointConnection(ctx context.Context, clusterID, nodeGroupID, connectionID string, options *BeginDeletePrivateEndpointConnectionOptions) (*runtime.Poller[DeletePrivateEndpointConnectionResponse], error) {
 	const name = "BeginDeletePrivateEndpointConnection"
 	handler := &pollHandler[DeletePrivateEndpointConnectionResponse]{

@@ -24,8 +24,11 @@ type BeginWaitPrivateEndpointConnectionOptions struct {
 //
 // The poller is done when the connection is ACTIVE, and its result is the connection. It fails
 // with an error that matches [ErrFailed] if the connection is FAILED, with the connection's
-// message, is DELETING, or is gone. In any other state, known or not, it goes on: limit the
-// wait with the context.
+// message, is DELETING, or is not found. In any other state, known or not, it keeps polling, so
+// limit the wait with the context.
+//
+// A stale read can miss a new connection. If the error of this method or its poller matches
+// [ErrNotFound], check again before you delete or re-create the connection.
 func (c *Client) BeginWaitPrivateEndpointConnection(ctx context.Context, clusterID, nodeGroupID, connectionID string, options *BeginWaitPrivateEndpointConnectionOptions) (*runtime.Poller[PrivateEndpointConnection], error) {
 	handler := newConnectionHandler(c, "BeginWaitPrivateEndpointConnection")
 	if options != nil && options.ResumeToken != "" {
@@ -49,7 +52,7 @@ func newConnectionHandler(c *Client, op string) *pollHandler[PrivateEndpointConn
 func (c *Client) lookForActiveConnection(ctx context.Context, op string, t watched) (*http.Response, outcome[PrivateEndpointConnection], error) {
 	connection, resp, err := c.getConnection(ctx, op, t)
 	if errors.Is(err, ErrNotFound) {
-		lost := connectionFailed(op, t, "the connection was deleted before it became ACTIVE", err)
+		lost := notFoundWhilePolling(op, "connection", connectionPath(t.ClusterID, t.NodeGroupID, t.ConnectionID), err)
 		return rawResponse(err), outcome[PrivateEndpointConnection]{done: true, err: lost}, nil
 	}
 	if err != nil {
@@ -67,16 +70,16 @@ func judgeConnection(op string, t watched, connection PrivateEndpointConnection)
 		if connection.Message != "" {
 			message += ": " + excerpt(connection.Message)
 		}
-		return outcome[PrivateEndpointConnection]{done: true, err: connectionFailed(op, t, message, nil)}
+		return outcome[PrivateEndpointConnection]{done: true, err: connectionFailed(op, t, message)}
 	case EndpointStateDeleting:
 		return outcome[PrivateEndpointConnection]{done: true,
-			err: connectionFailed(op, t, "the connection changed to DELETING before it became ACTIVE", nil)}
+			err: connectionFailed(op, t, "the connection changed to DELETING before it became ACTIVE")}
 	}
 	return outcome[PrivateEndpointConnection]{}
 }
 
-func connectionFailed(op string, t watched, message string, cause error) *Error {
+func connectionFailed(op string, t watched, message string) *Error {
 	return &Error{Op: op, Origin: failure.OriginTiDBCloud, Resource: connectionPath(t.ClusterID, t.NodeGroupID, t.ConnectionID), Found: message,
 		Remedy: "fix the reported problem, delete the connection if it still exists, then create it again",
-		Err:    errors.Join(ErrFailed, cause)}
+		Err:    errors.Join(ErrFailed)}
 }
