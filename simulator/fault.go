@@ -219,7 +219,7 @@ func checkFault(f Fault) error {
 // pending failure, or "" if there can be none. The caller holds the lock.
 func (s *Simulator) failOperation(now time.Time, path string, f Fault) (failureID string) {
 	result, err := door{Simulator: s}.applyAt(now, backdoor.FindCommand(world.Commands(), "FailNextOperation"),
-		world.FailOperationArguments{ResourceID: strings.TrimSuffix(path, "/"), Code: f.Code, Message: f.Body})
+		world.FailOperationArguments{ResourceID: "/" + strings.Trim(path, "/"), Code: f.Code, Message: f.Body})
 	if err != nil {
 		return ""
 	}
@@ -268,7 +268,7 @@ func (f *fault) defaultBody(state *world.State, cloud kernel.Cloud) string {
 	return `{"error":{"code":` + strconv.Quote(cmp.Or(f.Code, "ScriptedFault")) + `,"message":` + strconv.Quote(message) + `}}`
 }
 
-var inProvider = regexp.MustCompile(`(?i)^/(?:subscriptions/.*/)?providers/([a-z.]+)/`)
+var inProvider = regexp.MustCompile(`(?i)^/+(?:subscriptions/.*/)?providers/([a-z.]+)/`)
 
 // providerOf returns the namespace of the resource provider in a path, or "".
 func providerOf(called string) string {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -23,9 +24,12 @@ func (a *api) document(rw http.ResponseWriter, r *http.Request) {
 	Reply(rw, http.StatusOK, map[string]any{"status": status, "body": AsJSON(body)})
 }
 
+// repeatedAzureSlashes matches the start of an Azure path that url.Parse would take for a host.
+var repeatedAzureSlashes = regexp.MustCompile(`(?i)^//+(subscriptions|providers)`)
+
 // refusedTarget returns why a path is none of the clouds that one signs in to, or "".
 func refusedTarget(target string) string {
-	u, err := url.Parse(target)
+	u, err := url.Parse(repeatedAzureSlashes.ReplaceAllString(target, "/$1"))
 	const want = "path must start with /subscriptions, /providers or /v1beta1, and may include a query"
 	if err != nil || u.Host != "" || u.Scheme != "" {
 		return want

@@ -118,18 +118,18 @@ func (s *State) SeekIDs(position []byte) error { return s.kernel.IDs.Rand.Unmars
 // Changes returns the changes since the last Step or Settle began.
 func (s *State) Changes() []kernel.Change { return s.kernel.Changes }
 
-// isMetadata reports whether clients learn the endpoints of Azure at a path. Terraform's azurerm
-// provider sends it with two leading slashes, which Azure accepts (assumed).
+// isMetadata reports whether clients learn the endpoints of Azure at a path.
 func isMetadata(path string) bool { return strings.TrimLeft(path, "/") == "metadata/endpoints" }
 
 // CloudOf returns the cloud that owns a path. The path alone decides, because one port can serve
-// all clouds.
+// all clouds. Only Azure accepts several leading slashes (assumed), which Terraform's azurerm
+// provider sends.
 func CloudOf(path string) kernel.Cloud {
-	first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	first, _, _ := strings.Cut(strings.TrimLeft(path, "/"), "/")
 	switch {
 	case strings.EqualFold(first, "subscriptions"), strings.EqualFold(first, "providers"), strings.EqualFold(strings.Trim(path, "/"), "tenants"), isMetadata(path):
 		return kernel.Azure
-	case first == "v1beta1":
+	case first == "v1beta1" && !strings.HasPrefix(path, "//"):
 		return kernel.TiDBCloud
 	}
 	return kernel.Entra

@@ -19,7 +19,7 @@ export function curl(e) {
   const lines = [], command = 'curl -sS' + tlsOptions(), parts = [command + ' -g'];
   if (e.Method !== 'GET') parts.push('-X ' + quote(e.Method));
   if (e.Path.startsWith('/v1beta1')) parts.push('--digest -u "$TIDBCLOUD_PUBLIC_KEY:$TIDBCLOUD_PRIVATE_KEY"');
-  else if (/^\/(subscriptions|providers)/i.test(e.Path)) {
+  else if (/^\/+(subscriptions|providers)/i.test(e.Path)) {
     lines.push(`TOKEN=$(${command} -d grant_type=client_credentials -d "client_id=$AZURE_CLIENT_ID" --data-urlencode "client_secret=$AZURE_CLIENT_SECRET" -d scope=https://management.azure.com/.default ${quote(location.origin)}"/$AZURE_TENANT_ID/oauth2/v2.0/token" | sed 's/.*"access_token": *"\\([^"]*\\)".*/\\1/')`);
     parts.push('-H "Authorization: Bearer $TOKEN"');
   }

@@ -39,7 +39,7 @@ const types = { virtualNetworks: 'virtual network', subnets: 'subnet', resourceG
  * @returns {[string, string, string, string]}
  */
 function whatOf(e) {
-  const path = e.Path.replace(/\/$/, ''), segments = path.split('/'), last = segments.at(-1) || '', type = segments.at(-2) || '';
+  const path = e.Path.replace(/^\/+/, '/').replace(/\/$/, ''), segments = path.split('/'), last = segments.at(-1) || '', type = segments.at(-2) || '';
   const verb = { GET: 'read', HEAD: 'read', DELETE: 'delete', PUT: e.Status === 201 ? 'create' : 'update', PATCH: 'update' }[e.Method] || 'post';
   const cluster = /\/clusters\/(\d+)/.exec(path)?.[1];
   if (e.Cloud === 'entra') return ['sign in', '', '', ''];
