@@ -14,8 +14,12 @@ const strings = {
     + 'ssl: {ca: fs.readFileSync("ca.pem"), minVersion: "TLSv1.2", rejectUnauthorized: true, verifyIdentity: true}})',
 };
 
-/** Warnings for clients that may log in without TLS. @type {Record<string, string>} */
-export const inClear = {
+const keepComments = 'Add --comments before you load a schema. Otherwise, the client may silently drop TiDB clauses such as AUTO_RANDOM and TTL.';
+
+/** Warnings to show with a client's connection string. @type {Record<string, string>} */
+export const clientNotes = {
+  'MySQL CLI': keepComments,
+  'MariaDB CLI': keepComments,
   'MyCLI': 'MyCLI does not enforce TLS. If the server does not offer TLS, your password and queries are sent unencrypted.',
   'PyMySQL': 'PyMySQL before 1.2.0 does not enforce TLS. If the server does not offer TLS, your password and queries are sent unencrypted.',
 };
