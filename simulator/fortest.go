@@ -11,7 +11,8 @@ type TB interface {
 }
 
 // ForTest returns a simulator for a test. A test that fails prints the journal, with
-// repeated reads folded into one line, and the reasons why dials through a [Network] failed.
+// repeated reads folded into one line, the clouds' error codes and messages, and the reasons
+// why dials through a [Network] failed. It omits HTTP Digest challenges that the client answered.
 //
 // The test fails if a program makes a call that is not simulated, and if a fault or a
 // failure scripted by FailNextOperation or FailNextAcceptance never happened: such a

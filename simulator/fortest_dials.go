@@ -17,9 +17,11 @@ type failedDials struct {
 	dropped int       // number of dials
 }
 
-func (d *failedDials) add(now time.Time, networkID, address string, reason error) {
-	line := logLine{text: plain(fmt.Sprintf("dial %.300s from %.300s: %v", address, shortID(networkID), reason)), first: now}
-	if i := slices.IndexFunc(d.lines, func(l logLine) bool { return l.text == line.text }); i >= 0 {
+// add records a failed attempt, such as "dial 10.0.0.4:4000".
+func (d *failedDials) add(now time.Time, networkID, attempt string, reason error) {
+	subject := fmt.Sprintf("%.300s from %.300s:", attempt, shortID(networkID))
+	line := logLine{subject: plain(subject), outcome: plain(reason.Error()), first: now}
+	if i := slices.IndexFunc(d.lines, func(l logLine) bool { return l.subject == line.subject && l.outcome == line.outcome }); i >= 0 {
 		line = d.lines[i]
 		line.repeat(now)
 		d.lines = slices.Delete(d.lines, i, i+1)

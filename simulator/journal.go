@@ -71,23 +71,31 @@ type Entry struct {
 // not depend on it.
 func (e Entry) String() string {
 	if e.Method != "" {
-		line := fmt.Sprintf("%-9s %s %s -> %d", e.Cloud, e.Method, plain(target(e.Path, e.Query)), e.Status)
-		if e.Fault != "" {
-			line += " [" + string(e.Fault) + "]"
-		}
-		if e.Behind > 0 {
-			line += " [read " + e.Behind.String() + " behind]"
-		}
-		return line
+		return e.requestText(target(e.Path, e.Query)) + " " + e.responseText()
 	}
 	if e.Resource == "" && e.Command != "" {
 		return fmt.Sprintf("%-9s %s %s", e.Cloud, e.Command, plain(e.Arguments))
 	}
-	from := e.From
-	if from == "" {
-		from = "new"
+	return e.changeText(shortID(e.Resource))
+}
+
+func (e Entry) requestText(target string) string {
+	return fmt.Sprintf("%-9s %s %s", e.Cloud, e.Method, plain(target))
+}
+
+func (e Entry) responseText() string {
+	text := fmt.Sprintf("-> %d", e.Status)
+	if e.Fault != "" {
+		text += " [" + string(e.Fault) + "]"
 	}
-	return fmt.Sprintf("%-9s   %s: %s -> %s", e.Cloud, plain(shortID(e.Resource)), from, e.To)
+	if e.Behind > 0 {
+		text += " [read " + e.Behind.String() + " behind]"
+	}
+	return text
+}
+
+func (e Entry) changeText(resource string) string {
+	return fmt.Sprintf("%-9s   %s: %s -> %s", e.Cloud, plain(resource), cmp.Or(e.From, "new"), e.To)
 }
 
 // plain returns a text of a caller with a space for each character that is not printable, so
@@ -175,7 +183,8 @@ type causes struct {
 	told map[int]string // the requests and commands so far, by number
 	last int            // number of the latest of them
 
-	omitBackDoor bool // print no caller for a method of Simulator
+	omitBackDoor bool                     // print no caller for a method of Simulator
+	shorten      func(path string) string // nil means shortID
 }
 
 // describe returns the entry as one line with its origin.
@@ -196,7 +205,11 @@ func (c *causes) of(e Entry) string {
 	}
 	switch {
 	case e.Method != "":
-		c.tell(e.Number, e.Method+" "+plain(shortID(e.Path))+by)
+		shorten := c.shorten
+		if shorten == nil {
+			shorten = shortID
+		}
+		c.tell(e.Number, e.Method+" "+plain(shorten(e.Path))+by)
 		return strings.TrimPrefix(by, " ")
 	case e.Resource == "" && e.Command != "":
 		c.tell(e.Number, e.Command+by)

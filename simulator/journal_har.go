@@ -221,6 +221,7 @@ type HeaderField struct {
 // asks for it: every request pays for what is held, and few are looked at.
 type heldEntry struct {
 	Entry
+	logDetails
 	came  heldExchange
 	unset bool // came is what Exchange will show
 	size  int  // approximate, of the exchange

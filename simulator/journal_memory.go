@@ -51,7 +51,7 @@ func newJournal(o Options, secrets *kernel.Secrets) journal {
 }
 
 func (e *heldEntry) total() int {
-	return entryBytes + len(e.Path) + len(e.Query) + len(e.Resource) + len(e.From) + len(e.To) + len(e.Caller) + len(e.Arguments) + e.size
+	return entryBytes + len(e.Path) + len(e.Query) + len(e.Resource) + len(e.From) + len(e.To) + len(e.Caller) + len(e.Arguments) + len(e.message) + e.size
 }
 
 func (j *journal) add(e heldEntry) {
@@ -80,7 +80,7 @@ func (j *journal) add(e heldEntry) {
 func (j *journal) strip() {
 	e := j.at(j.bare)
 	j.bytes -= e.size
-	*e = heldEntry{Entry: e.Entry}
+	*e = heldEntry{Entry: e.Entry, logDetails: e.logDetails}
 	e.Exchange = nil
 	j.bare++
 }
@@ -113,7 +113,7 @@ func (j *journal) changes(changes []kernel.Change) {
 		j.add(heldEntry{Entry: Entry{
 			Time: c.Time, Cloud: string(c.Cloud), Resource: c.Resource, From: c.From, To: c.To,
 			Caller: c.Cause.Caller, Command: c.Cause.Command, Cause: c.Cause.Entry,
-		}})
+		}, logDetails: logDetails{message: c.Message}})
 	}
 }
 
@@ -130,6 +130,7 @@ func (j *journal) record(now time.Time, r *kernel.Request, header map[string][]s
 		e.Fault, e.FaultID, e.Cause = met.Kind, met.id, met.entry
 	}
 	if j.limit > 0 {
+		e.digest = digestRoleOf(r, reply)
 		e.hold(header, r, reply, met.what(), j.secrets)
 	}
 	j.add(e)

@@ -32,6 +32,7 @@ type Change struct {
 	Resource string
 	From, To string
 	Cause    Cause
+	Message  string // the cloud's explanation of the new state, if any
 }
 
 // Cause is the request or the command that something comes of, at once or later. The
@@ -44,5 +45,10 @@ type Cause struct {
 
 // Changed adds a change to the log.
 func (k *Kernel) Changed(at time.Time, cloud Cloud, resource, from, to string) {
-	k.Changes = append(k.Changes, Change{at, cloud, resource, from, to, k.Cause})
+	k.ChangedWithMessage(at, cloud, resource, from, to, "")
+}
+
+// ChangedWithMessage adds a change to the log, with the cloud's explanation.
+func (k *Kernel) ChangedWithMessage(at time.Time, cloud Cloud, resource, from, to, message string) {
+	k.Changes = append(k.Changes, Change{at, cloud, resource, from, to, k.Cause, message})
 }

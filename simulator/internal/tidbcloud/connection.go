@@ -88,7 +88,7 @@ func (conn *Connection) wire() connectionWire {
 }
 
 func (s *State) setEndpointState(at time.Time, conn *Connection, state EndpointState, message string) {
-	s.Changed(at, kernel.TiDBCloud, conn.name(), string(conn.State), string(state))
+	s.ChangedWithMessage(at, kernel.TiDBCloud, conn.name(), string(conn.State), string(state), message)
 	conn.State, conn.Message, conn.due = state, message, time.Time{}
 	conn.generation++
 }
