@@ -53,23 +53,28 @@ func newSimulatorClient() (*endpoint.Client, error) {
 	return endpoint.NewClient(azure, tidb, nil)
 }
 
-// TestSimulatorClient sets the variables that privatelinksim exports and connects over TLS.
-func TestSimulatorClient(t *testing.T) {
-	clouds := endpointtest.ForTest(t, &endpointtest.Options{
-		Simulator: simulator.Options{Clock: simulator.Speed(1), Durations: simulator.NoDurations()},
-	})
-	server := httptest.NewTLSServer(clouds.Simulator)
-	defer server.Close()
+// serveTLS serves a simulator on loopback, and returns the variables that privatelinksim would export.
+func serveTLS(t *testing.T, sim *simulator.Simulator) map[string]string {
+	t.Helper()
+	server := httptest.NewTLSServer(sim)
+	t.Cleanup(server.Close)
 	ca := filepath.Join(t.TempDir(), "ca.pem")
 	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	account := clouds.Simulator.Account()
-	for name, value := range map[string]string{
-		"PRIVATELINKSIM_URL": server.URL, "SSL_CERT_FILE": ca,
+	account := sim.Account()
+	return map[string]string{
+		"PRIVATELINKSIM_URL": server.URL, "AZURE_AUTHORITY_HOST": server.URL, "SSL_CERT_FILE": ca, "AZURE_SUBSCRIPTION_ID": account.SubscriptionID,
 		"AZURE_TENANT_ID": account.TenantID, "AZURE_CLIENT_ID": account.ClientID, "AZURE_CLIENT_SECRET": string(account.ClientSecret),
 		"TIDBCLOUD_PUBLIC_KEY": account.APIKey.Public, "TIDBCLOUD_PRIVATE_KEY": string(account.APIKey.Private),
-	} {
+	}
+}
+
+func TestSimulatorClient(t *testing.T) {
+	clouds := endpointtest.ForTest(t, &endpointtest.Options{
+		Simulator: simulator.Options{Clock: simulator.Speed(1), Durations: simulator.NoDurations()},
+	})
+	for name, value := range serveTLS(t, clouds.Simulator) {
 		t.Setenv(name, value)
 	}
 	client, err := newSimulatorClient()
