@@ -91,19 +91,3 @@ resource "azurerm_private_endpoint_application_security_group_association" "apps
   private_endpoint_id           = azurerm_private_endpoint.tidb.id
   application_security_group_id = azurerm_application_security_group.apps.id
 }
-# To destroy a deployment, the provider deletes its resources with paths that have two leading slashes.
-resource "azurerm_resource_group_template_deployment" "template" {
-  name                = "template"
-  resource_group_name = azurerm_resource_group.network.name
-  deployment_mode     = "Incremental"
-  template_content = jsonencode({
-    "$schema"      = "https://schema.management.azure.com/schemas/2019-04-01/deploymentTemplate.json#"
-    contentVersion = "1.0.0.0"
-    resources = [{
-      type       = "Microsoft.Network/applicationSecurityGroups"
-      apiVersion = "2024-05-01"
-      name       = "from-template"
-      location   = azurerm_resource_group.network.location
-    }]
-  })
-}
