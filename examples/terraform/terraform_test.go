@@ -52,6 +52,9 @@ func TestTerraform(t *testing.T) {
 	if err != nil {
 		t.Skipf("NOT RUN, no configuration was applied: %v: install terraform", err)
 	}
+	if os.Getenv(azapi.variable) == "" {
+		azurerm.folder(t) // skips the test if no configuration can run
+	}
 	for _, c := range []configuration{
 		{"azurerm", []provider{azurerm}, []string{"main.tf", "testdata/more.tf"}, nil, "testdata/update_override.tf"},
 		{"foursteps", []provider{azurerm, tidbcloud}, []string{"foursteps/main.tf"}, nil, ""},

@@ -98,8 +98,11 @@ func pools() map[string]pool {
 // settings which the manual names survive it. Nothing survives the end of the endpoint.
 func TestPoolsIdle(t *testing.T) {
 	t.Parallel()
+	installed := false
 	for name, p := range pools() {
 		t.Run(name, func(t *testing.T) {
+			p.program(t, "mariadb") // skips the case if its program is missing
+			installed = true
 			t.Parallel()
 			// 15 minutes, after which the relay's system gives up, take half a second.
 			w := newWorld(t, simulator.Options{Clock: simulator.Speed(2000), Backend: newServer(t, &sqlbackend.Options{Password: "s3cret"}).Dial})
@@ -157,6 +160,9 @@ func TestPoolsIdle(t *testing.T) {
 				t.Error("a query succeeds without an endpoint")
 			}
 		})
+	}
+	if !installed {
+		t.Skip("none of the pools is installed")
 	}
 }
 

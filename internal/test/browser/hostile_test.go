@@ -51,6 +51,7 @@ Promise.all(all).then(() => setTimeout(() => { window.got = got; }, 1000));
 // TestHostilePage: a page of another site cannot steer the simulator, read of it or
 // frame it, neither from another host nor from another port of the same.
 func TestHostilePage(t *testing.T) {
+	requireChromium(t)
 	t.Parallel()
 	for _, host := range []string{"127.0.0.1", "localhost"} {
 		t.Run(host, func(t *testing.T) {

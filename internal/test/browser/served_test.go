@@ -23,6 +23,7 @@ func newServedWorld(t *testing.T, args ...string) *world {
 
 // onBothServers runs a test against an embedded simulator and against privatelinksim.
 func onBothServers(t *testing.T, test func(*testing.T, *world)) {
+	requireChromium(t)
 	t.Run("embedded", func(t *testing.T) {
 		t.Parallel()
 		test(t, newWorld(t, nil))

@@ -59,13 +59,20 @@ type tab struct {
 	wrong   []string // what the console and the page's scripts complained about
 }
 
-// open opens a URL in a new browser. It is skipped where there is none.
-func open(t *testing.T, address string) *tab {
+// requireChromium returns the browser's path, or skips the test.
+func requireChromium(t *testing.T) string {
 	t.Helper()
 	path, err := chromium()
 	if err != nil {
 		t.Skip(err)
 	}
+	return path
+}
+
+// open opens a URL in a new browser. It is skipped where there is none.
+func open(t *testing.T, address string) *tab {
+	t.Helper()
+	path := requireChromium(t)
 	browsers <- struct{}{}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience),
 		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-quic", true),

@@ -15,6 +15,7 @@ import (
 // A run has started, but no worker is running. One call times out, and another call is waiting when a
 // worker starts. The later call must override the earlier one.
 func TestLaterCallOverridesOneThatTimedOut(t *testing.T) {
+	skipWithoutServer(t)
 	t.Parallel()
 	for _, c := range []struct {
 		earlier, later     string

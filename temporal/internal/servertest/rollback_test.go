@@ -21,7 +21,7 @@ func buildRelease(t *testing.T, commit string) (program string) {
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "source.tar")
 	if out, err := exec.Command("git", "-C", root, "archive", "-o", archive, commit, "--", ":!internal/compat").CombinedOutput(); err != nil {
-		t.Skipf("commit %s is not available: %v\n%s", commit, err, out)
+		t.Fatalf("%v\n%s", err, out)
 	}
 	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -47,8 +47,15 @@ func buildRelease(t *testing.T, commit string) (program string) {
 // Workers of an earlier release take a fleet back after a Release, which they may not support.
 // The first run is theirs, and the second is this release's.
 func TestRollback(t *testing.T) {
+	skipWithoutServer(t)
 	t.Parallel()
-	for _, commit := range []string{"0e269e7", "539cdab"} {
+	commits := []string{"0e269e7", "539cdab"}
+	for _, commit := range commits {
+		if out, err := exec.Command("git", "cat-file", "-e", commit).CombinedOutput(); err != nil {
+			t.Skipf("commit %s is not available: %v\n%s", commit, err, out)
+		}
+	}
+	for _, commit := range commits {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, quick())

@@ -77,7 +77,7 @@ type world struct {
 	workers map[int]*exec.Cmd // by process ID
 }
 
-func newWorld(t *testing.T, config temporal.Config, serverFlags ...string) *world {
+func skipWithoutServer(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("it starts a server and processes")
@@ -85,6 +85,11 @@ func newWorld(t *testing.T, config temporal.Config, serverFlags ...string) *worl
 	if programs == "" {
 		t.Skip("the Temporal CLI, which has a server, is not installed")
 	}
+}
+
+func newWorld(t *testing.T, config temporal.Config, serverFlags ...string) *world {
+	t.Helper()
+	skipWithoutServer(t)
 	w := &world{t: t, workers: map[int]*exec.Cmd{}, file: filepath.Join(t.TempDir(), "temporal.db")}
 	w.sim = simulator.New(&simulator.Options{Clock: simulator.Speed(speed), JournalLimit: 200_000, JournalBytes: 1 << 30})
 	w.clouds = httptest.NewUnstartedServer(http.HandlerFunc(w.serve))
