@@ -511,9 +511,9 @@ func (c caller) call(method, path, body string) (int, string) {
 func TestRefusedRequestsLeaveNoTrace(t *testing.T) {
 	t.Parallel()
 	const version = "?api-version=2025-09-01"
+	cases := testsize.Table(t)
 	for seed := range uint64(20) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))
 			sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Seed: seed, Record: true, Durations: simulator.Durations{TokenLifetime: 1000 * time.Hour}, RateLimit: -1})
@@ -590,6 +590,7 @@ func TestRefusedRequestsLeaveNoTrace(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // TestRecordIsBounded checks that beyond the limit nothing is kept, and that the

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -85,10 +86,12 @@ func TestImpossibleSpecsAreNamed(t *testing.T) {
 // behind, both clouds also end up matching the last changes.
 func TestAnySequenceOfChanges(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(60)
+	const all = 60
+	seeds := uint64(all)
 	if race.Enabled {
 		seeds = 10 // CI plays all of them without it
 	}
+	testsize.LogCases(t, int(seeds), all)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

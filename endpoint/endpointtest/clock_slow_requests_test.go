@@ -40,11 +40,11 @@ var clockSetups = map[string]clockSetup{
 
 func TestSlowRequestsChangeNoResult(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 30)
 	for clock, setup := range clockSetups {
 		for name, run := range operations {
 			for when, start := range situations {
-				t.Run(clock+"/"+name+"/"+when, func(t *testing.T) {
-					testsize.Sample(t, 30)
+				cases.Add(clock+"/"+name+"/"+when, func(t *testing.T) {
 					want := setup.outcome(t, 0, start, run)
 					if got := setup.outcome(t, setup.delay, start, run); got != want {
 						t.Errorf("at %v per request: got %+v, want %+v", setup.delay, got, want)
@@ -53,6 +53,7 @@ func TestSlowRequestsChangeNoResult(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 func TestConnectWithSlowRequests(t *testing.T) {

@@ -53,10 +53,10 @@ const maxSleep = 600 * time.Millisecond
 // TestEveryWaitFollowsTheClock runs in bubbles, whose time is what the client would sleep without one.
 func TestEveryWaitFollowsTheClock(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 8)
 	for name, run := range operations {
 		for when, start := range situations {
-			t.Run(name+"/"+when, func(t *testing.T) {
-				testsize.Sample(t, 6)
+			cases.Add(name+"/"+when, func(t *testing.T) {
 				_, want := measure(t, simulator.Options{}, start, run)
 				if slept, got := measure(t, simulator.Options{Clock: simulator.Speed(4000)}, start, run); slept > maxSleep || got != want {
 					t.Errorf("accelerated clock: slept %v and got the code %q, want at most %v and %q as in real time", slept, got, maxSleep, want)
@@ -67,6 +67,7 @@ func TestEveryWaitFollowsTheClock(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 func measure(t *testing.T, options simulator.Options, start situation, run operation) (slept time.Duration, code endpoint.Code) {

@@ -129,6 +129,7 @@ func TestEveryCallReportsAnEndedContext(t *testing.T) {
 	outage := simulator.Fault{Status: http.StatusServiceUnavailable, Times: -1}
 	pause := simulator.Fault{Status: http.StatusTooManyRequests, RetryAfter: 50 * time.Second, Times: -1}
 	silence := simulator.Fault{Kind: simulator.FaultKindDelayReply, Delay: -1, Times: -1}
+	cases := testsize.Matrix(t, 6)
 	for when, test := range map[string]interruption{
 		"deadline in an outage":  {outage, context.DeadlineExceeded, endpoint.ErrTemporary},
 		"canceled in an outage":  {outage, context.Canceled, endpoint.ErrTemporary},
@@ -138,8 +139,7 @@ func TestEveryCallReportsAnEndedContext(t *testing.T) {
 		"canceled in a response": {silence, context.Canceled, nil},
 	} {
 		for name, call := range blockingCalls() {
-			t.Run(when+"/"+name, func(t *testing.T) {
-				testsize.Sample(t, 6)
+			cases.Add(when+"/"+name, func(t *testing.T) {
 				for _, state := range []simulator.EndpointState{"", simulator.EndpointStateActive} {
 					if _, err := test.run(t, state, call, 0); err != nil && state == "" {
 						continue // the call needs an endpoint that exists or has been accepted
@@ -157,6 +157,7 @@ func TestEveryCallReportsAnEndedContext(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // problemWith returns what an error lacks, or "".

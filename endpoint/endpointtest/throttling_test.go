@@ -90,6 +90,7 @@ func (l *networkLimit) run(t *testing.T, options endpointtest.Options, timeout t
 
 // forEachRequest calls test for each Azure request of the named operations, with their usual duration.
 func forEachRequest(t *testing.T, names []string, test func(t *testing.T, options endpointtest.Options, run operation, at int, usual time.Duration)) {
+	cases := testsize.Matrix(t, 4)
 	for _, name := range names {
 		for _, state := range []simulator.EndpointState{"", simulator.EndpointStateActive} {
 			options := endpointtest.Options{EndpointState: state}
@@ -100,13 +101,13 @@ func forEachRequest(t *testing.T, names []string, test func(t *testing.T, option
 			}
 			noError(t, err)
 			for at := 1; at <= unlimited.requests; at++ {
-				t.Run(fmt.Sprint(name, "/", state, "/", at), func(t *testing.T) {
-					testsize.Sample(t, 2)
+				cases.Add(fmt.Sprint(name, "/", state, "/", at), func(t *testing.T) {
 					test(t, options, operations[name], at, usual)
 				})
 			}
 		}
 	}
+	cases.Run()
 }
 
 func TestCallsWaitAsAzureAsks(t *testing.T) {

@@ -95,6 +95,7 @@ func interruption(t *testing.T, after time.Duration) context.Context {
 // to go on, and the same command goes on to the end.
 func TestInterrupted(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for line, test := range map[string]struct {
 		last time.Duration // at which it is not done yet
 		end  string
@@ -109,14 +110,14 @@ func TestInterrupted(t *testing.T) {
 				if after > test.last {
 					continue
 				}
-				t.Run(fmt.Sprint(line, after, signal), func(t *testing.T) {
-					testsize.Sample(t, 3)
+				cases.Add(fmt.Sprint(line, after, signal), func(t *testing.T) {
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) { interruptAndGoOn(t, line, test.end, after, signal) })
 				})
 			}
 		}
 	}
+	cases.Run()
 }
 
 func interruptAndGoOn(t *testing.T, line, end string, after time.Duration, signal bool) {

@@ -16,7 +16,7 @@ import (
 var selectingFlags = []string{"cluster", "node-group", "profile", "resource-group", "subscription"}
 
 func TestEmptySelectingFlagUsesTheDefaultUnlessTheCommandCanDelete(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	const file, replacing = "{name: shop, endpoints: [{endpoint: connected}]}", "endpoints: [{endpoint: connected, maxReplacements: 1}]"
 	for _, test := range []struct {

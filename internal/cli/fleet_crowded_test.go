@@ -10,7 +10,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/crowd"
-	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -18,6 +17,7 @@ import (
 // TestCrowdedFleetFigures measures the table in docs/project/benchmarks.md.
 func TestCrowdedFleetFigures(t *testing.T) {
 	testsize.SkipUnlessAllCases(t)
+	ran, total := 0, 0
 	for _, test := range []struct {
 		endpoints, groups int
 		crowded           string // the resource group of the unrelated interfaces
@@ -28,9 +28,11 @@ func TestCrowdedFleetFigures(t *testing.T) {
 		{300, 20, "machines", 22},
 		{300, 1, "team0", 304},
 	} {
-		if test.endpoints > 20 && (race.Enabled || !testsize.Full()) {
+		total++
+		if test.endpoints > 20 && !testsize.Full() {
 			continue
 		}
+		ran++
 		synctest.Test(t, func(t *testing.T) {
 			s, file := fleetInGroups(t, test.endpoints, test.groups)
 			// Each command lists the private endpoints this many times more than status does.
@@ -61,6 +63,7 @@ func TestCrowdedFleetFigures(t *testing.T) {
 			}
 		})
 	}
+	testsize.LogCases(t, ran, total)
 }
 
 // fleetInGroups is like largeFleet, with one cluster and several resource groups. It returns the fleet's file.

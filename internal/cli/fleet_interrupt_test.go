@@ -17,10 +17,10 @@ import (
 func TestInterruptedPruneRecovers(t *testing.T) {
 	t.Parallel()
 	testsize.SkipIfShort(t)
+	cases := testsize.Matrix(t, 4)
 	for _, delay := range []time.Duration{0, 5 * time.Second, 25 * time.Second, 45 * time.Second} {
 		for signals := 1; signals <= 2; signals++ {
-			t.Run(fmt.Sprint(signals, " after ", delay), func(t *testing.T) {
-				testsize.Sample(t, 4)
+			cases.Add(fmt.Sprint(signals, " after ", delay), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s, entries := largeFleet(t, 130)
 					interrupt := sync.OnceFunc(func() {
@@ -56,4 +56,5 @@ func TestInterruptedPruneRecovers(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }

@@ -126,17 +126,19 @@ func TestPruningChecksALargeFleetOnce(t *testing.T) {
 // Wherever a timeout stops the deletions, the next run leaves nothing in either cloud.
 func TestFleetResumesDeletionsAfterATimeout(t *testing.T) {
 	t.Parallel()
-	timeouts := map[int][]time.Duration{}
+	timeouts := map[int][]time.Duration{300: {70 * time.Second, 5 * time.Minute}}
 	for timeout := time.Second; timeout < 90*time.Second; timeout += timeout / 5 {
 		timeouts[3] = append(timeouts[3], timeout)
 	}
-	if testsize.AllCases() && !testing.Short() && !race.Enabled {
-		timeouts[300] = []time.Duration{70 * time.Second, 5 * time.Minute}
-	}
+	large := testsize.AllCases() && !testing.Short() && !race.Enabled
+	cases := testsize.Matrix(t, 2)
 	for n := range timeouts {
 		for _, timeout := range timeouts[n] {
-			t.Run(fmt.Sprint(n, " entries in ", timeout.Round(time.Millisecond)), func(t *testing.T) {
-				testsize.Sample(t, 2)
+			if n == 300 && !large {
+				cases.Omit()
+				continue
+			}
+			cases.Add(fmt.Sprint(n, " entries in ", timeout.Round(time.Millisecond)), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s, entries := largeFleet(t, n)
 					line, file := "fleet -f - --prune --all-clusters --max-deletions 300 --yes --timeout ", shop(entries[0])
@@ -153,6 +155,7 @@ func TestFleetResumesDeletionsAfterATimeout(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // The changes are on the first lines of a log, and on the last lines of a terminal.

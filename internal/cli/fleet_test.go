@@ -21,6 +21,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -374,12 +375,13 @@ func TestFleetRejectsAnEmptyFieldInAnEntry(t *testing.T) {
 func TestReplacingAnEndpointKeepsItInItsFleet(t *testing.T) {
 	t.Parallel()
 	const entry = "endpoints: [{endpoint: b, maxReplacements: 1}]"
+	cases := testsize.Table(t)
 	for way, test := range map[string]struct{ in, line string }{
 		"connect":       {"", "connect b --max-replacements 1"},
 		"unnamed fleet": {entry, "fleet -f -"},
 		"other fleet":   {"name: other\n" + entry, "fleet -f -"},
 	} {
-		t.Run(way, func(t *testing.T) {
+		cases.Add(way, func(t *testing.T) {
 			testFleet(t, func(f fleetTest) {
 				f.fleet(exit.Done, shop("a", "b"), "")
 				id := strings.TrimSpace(f.run(exit.Done, "", "status b -o name").out)
@@ -395,6 +397,7 @@ func TestReplacingAnEndpointKeepsItInItsFleet(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestFleetDeleteWarnsOfMissingEntries(t *testing.T) {

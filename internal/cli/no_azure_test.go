@@ -63,10 +63,10 @@ func TestNoAzureUsesOnlyTheAPIKey(t *testing.T) {
 // Each endpoint state gets each command, with reads that lag by almost the time of a confirmation.
 func TestAcceptAndRejectChangeNothingElse(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, state := range strings.Fields("Creating Discovered Pending Active Failed Rejected Disconnected Deleting Gone WrongAddress") {
 		for _, line := range []string{"accept orders", "accept orders --no-azure --ip 10.0.0.4", "reject orders --yes", "reject orders --yes --no-azure"} {
-			t.Run(state+" "+line, func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(state+" "+line, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s := newScript(t, simulator.Options{Record: true})
 					s.play("> sim SetReadLag azure=110s tidbCloud=110s\n> wait 10m\n> sim AddEndpoint name=orders subnetId=$SUBNET state=" + state + "\n")
@@ -87,4 +87,5 @@ func TestAcceptAndRejectChangeNothingElse(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }

@@ -93,6 +93,7 @@ func selectionCell(r result) string {
 // in the prompt.
 func TestPromptDoesNotApplyToASuccessor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, replacement := range map[string]string{
 		"during the prompt": `> after 0s must disconnect orders --yes
 > after 10m must connect orders --nic orders-nic
@@ -105,8 +106,7 @@ func TestPromptDoesNotApplyToASuccessor(t *testing.T) {
 > sim InjectFault kind=refuse status=429 retryAfter=50s`,
 	} {
 		for skip := range 4 {
-			t.Run(fmt.Sprint(name, skip), func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(fmt.Sprint(name, skip), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					got := newScript(t, simulator.Options{}).play(fmt.Sprintf(`> must connect orders --nic orders-nic
@@ -122,6 +122,7 @@ func TestPromptDoesNotApplyToASuccessor(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // However long TiDB Cloud reports the cluster as missing, disconnect must not silently leave a registration.

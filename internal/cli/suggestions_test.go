@@ -128,9 +128,9 @@ func (s specTest) paste(suggestion string) {
 
 func forEachBrokenState(t *testing.T, test func(s specTest, state string, fixed endpoint.Spec)) {
 	t.Helper()
+	cases := testsize.Table(t)
 	for state, prepare := range brokenStates {
-		t.Run(state, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(state, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := newSpecTest(t)
@@ -140,6 +140,7 @@ func forEachBrokenState(t *testing.T, test func(s specTest, state string, fixed 
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestSuggestedCommandFixesEachBrokenState(t *testing.T) {
@@ -181,8 +182,9 @@ func TestSuggestedCommandResolvesEachAuditFinding(t *testing.T) {
 func TestSuggestedDeletionAfterClusterIsRecreated(t *testing.T) {
 	t.Parallel()
 	const apply = "fleet -f $DIR/fleet.yaml"
+	cases := testsize.Table(t)
 	for _, line := range []string{apply, apply + " --dry-run", "connect orders", "disconnect orders --yes", "disconnect orders --dry-run"} {
-		t.Run(line, func(t *testing.T) {
+		cases.Add(line, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := newSpecTest(t)
@@ -200,4 +202,5 @@ func TestSuggestedDeletionAfterClusterIsRecreated(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }

@@ -56,6 +56,7 @@ func briefs(audit *endpoint.Audit) (lines []string) {
 // Each endpoint has another history.
 func TestAudit(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare func(*testing.T, *estate)
 		want    []string
@@ -115,8 +116,7 @@ func TestAudit(t *testing.T) {
 			fixture.Check(t, err)
 		}, []string{"tidb Dead: azure"}, "BeginDeletePrivateEndpoint"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				e := &estate{Site: &fixture.Site{Machine: fixture.NearMachine()}}
@@ -138,6 +138,7 @@ func TestAudit(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // working returns the endpoints that both clouds show as ready.

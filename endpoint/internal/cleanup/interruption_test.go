@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -26,20 +28,28 @@ type interruption struct {
 // TestEveryInterruptionPoint interrupts each request of each kind of deletion, and then deletes again with a new client.
 func TestEveryInterruptionPoint(t *testing.T) {
 	testsize.SkipIfShort(t)
-	for fault, in := range map[string]interruption{
+	faults := map[string]interruption{
 		"crash before":            {crash: true},
 		"crash after":             {crash: true, delivered: true},
 		"crash after, then audit": {crash: true, delivered: true, newAudit: true},
 		"response lost":           {delivered: true},
-	} {
-		for kind, leftover := range leftovers {
-			sample := in.newAudit && (testsize.AllCases() || kind == "rejected alias")
-			if !sample && !testsize.Full() {
+	}
+	names, ran := slices.Sorted(maps.Keys(faults)), 0
+	for fault, in := range faults {
+		for i, kind := range slices.Sorted(maps.Keys(leftovers)) {
+			first, step := int64(1), int64(1)
+			switch {
+			case testsize.Full(), in.newAudit && testsize.AllCases():
+			case fault == names[i%len(names)]:
+				// The faults and the requests take turns, so that every kind and every fault runs.
+				first, step = int64(1+i), int64(len(leftovers))
+			default:
 				continue
 			}
-			for at, reached := int64(1), true; reached; at++ {
+			ran++
+			for at, reached := first, true; reached; at += step {
 				reached = false
-				run(t, fmt.Sprint(kind, "/", fault, "/", at), leftover.prepare, func(t *testing.T, w *fixture.Clouds) {
+				run(t, fmt.Sprint(kind, "/", fault, "/", at), leftovers[kind].prepare, func(t *testing.T, w *fixture.Clouds) {
 					findings := audit(t, w)
 					reached = in.interrupt(t, w, findings, at)
 					w.Restart(t)
@@ -53,6 +63,7 @@ func TestEveryInterruptionPoint(t *testing.T) {
 			}
 		}
 	}
+	testsize.LogCases(t, ran, len(faults)*len(leftovers))
 }
 
 // interrupt deletes findings with a fault at one request, and reports whether the call sent that many.

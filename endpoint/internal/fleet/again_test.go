@@ -91,10 +91,10 @@ func TestFleetLooksNow(t *testing.T) {
 func TestFleetGoesOnAfterAnOutage(t *testing.T) {
 	testsize.SkipIfShort(t)
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, length := range []time.Duration{5 * time.Minute, 2 * time.Hour} {
 		for _, host := range map[string]string{"Azure": fixture.AzureHost, "TiDB Cloud": fixture.TiDBHost, "All": ""} {
-			t.Run(host+" "+length.String(), func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(host+" "+length.String(), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
@@ -125,4 +125,5 @@ func TestFleetGoesOnAfterAnOutage(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }

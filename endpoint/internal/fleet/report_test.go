@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/wire"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -21,12 +22,13 @@ import (
 // was decoded, and in the error of ConnectAll, as in that of Connect.
 func TestOverdueWaitsOfAFleet(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for state, s := range map[string]fixture.Options{
 		"Creating": {Durations: simulator.Durations{ServiceCreation: 5 * time.Hour}, Cluster: simulator.Cluster{JustCreated: true}},
 		"Updating": {Durations: simulator.Durations{PrivateEndpoint: 5 * time.Hour}},
 		"Pending":  {Durations: simulator.Durations{Acceptance: 5 * time.Hour}},
 	} {
-		t.Run(state, func(t *testing.T) {
+		cases.Add(state, func(t *testing.T) {
 			t.Parallel()
 			want := regexp.MustCompile("the status has been " + state + " for 2[01]m")
 			synctest.Test(t, func(t *testing.T) {
@@ -55,6 +57,7 @@ func TestOverdueWaitsOfAFleet(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // A removal that ends half-way says what is left and why it matters, whoever removes.

@@ -19,6 +19,7 @@ import (
 // endpoints that were ready have an age. Afterwards nothing is named.
 func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		host   string
 		status int
@@ -30,8 +31,7 @@ func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 		"TiDB Cloud is down":    {fixture.TiDBHost, http.StatusServiceUnavailable, nil},
 		"TiDB Cloud's key ends": {fixture.TiDBHost, http.StatusUnauthorized, nil},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -78,4 +78,5 @@ func TestStepNamesTheCloudThatRefuses(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }

@@ -221,9 +221,9 @@ func brokenSituations() map[string]broken {
 // left.
 func TestInspectRemediesLeadOut(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range brokenSituations() {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 2)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := &fixture.Site{Machine: fixture.NearMachine()}
@@ -252,6 +252,7 @@ func TestInspectRemediesLeadOut(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // wantAdvice fails the test unless the advice is the only one.

@@ -56,6 +56,7 @@ func recreatedByStep2(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
 func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare   func(*testing.T, *fixture.Clouds) *endpoint.Endpoint
 		address   string
@@ -128,8 +129,7 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 			return w.Existing(t)
 		}, want: endpoint.ErrUnusable},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{FailFast: test.failFast, Record: true})
@@ -158,6 +158,7 @@ func TestVerifyReadsAgainOnlyOnEvidence(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func interfaceDenied(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {

@@ -72,6 +72,7 @@ func TestPlansWarnOfTheMembersOfAGroup(t *testing.T) {
 		tooMany     = "application security group db would have at least 51 members, and connections can fail if a security rule uses a group with more than 50"
 		twoNetworks = "application security group db would have members in 2 virtual networks (other, vnet), but Azure allows only one"
 	)
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		existing, from, to int  // the specs from one index to another are planned
 		otherNetwork       bool // for the last spec
@@ -84,8 +85,7 @@ func TestPlansWarnOfTheMembersOfAGroup(t *testing.T) {
 		"two new networks":      {to: 2, otherNetwork: true, all: twoNetworks},
 		"a member elsewhere":    {existing: 1, from: 1, to: 2, otherNetwork: true, single: twoNetworks, all: twoNetworks},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{Transport: withPolicies(`"Enabled"`)})
 				group := w.AddSecurityGroup(t, "db", "eastus2")
@@ -105,6 +105,7 @@ func TestPlansWarnOfTheMembersOfAGroup(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestPlansWarnOfAFullVirtualNetwork(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 // Plan changes nothing, and Connect then does what the plan says.
 func TestPlanIsWhatConnectDoes(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range fixture.Situations() {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -50,6 +50,7 @@ func TestPlanIsWhatConnectDoes(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // onlyOnce is what a plan adds to an error that Connect and Disconnect would confirm.

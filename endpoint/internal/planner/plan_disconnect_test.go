@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -16,8 +17,9 @@ import (
 // does next, and is empty afterwards.
 func TestPlanDisconnectIsWhatDisconnectDoes(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range fixture.Situations() {
-		t.Run(name, func(t *testing.T) {
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -44,6 +46,7 @@ func TestPlanDisconnectIsWhatDisconnectDoes(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // What Disconnect refuses, PlanDisconnect refuses with the same words.

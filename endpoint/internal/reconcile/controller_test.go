@@ -109,6 +109,7 @@ func tidbRequests(w *fixture.Clouds, from int) (n int) {
 
 func TestReconcileResultIsStable(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare func(*testing.T, *managed)
 		want    error
@@ -144,8 +145,7 @@ func TestReconcileResultIsStable(t *testing.T) {
 			m.deleting = true
 		}, endpoint.ErrLocked},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := newManaged(t, fixture.Options{})
@@ -161,6 +161,7 @@ func TestReconcileResultIsStable(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestReconcileCountsReplacements(t *testing.T) {

@@ -26,9 +26,9 @@ func wantLeft(t testing.TB, w *fixture.Clouds, endpoints, registrations int) {
 
 func TestReconcileDisconnectFromEverySituation(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range fixture.Situations() {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := newManaged(t, fixture.Options{})
@@ -39,10 +39,12 @@ func TestReconcileDisconnectFromEverySituation(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestReconcileDisconnectAfterASpecChange(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, change := range map[string]func(*managed){
 		"subnet":          func(m *managed) { m.Spec.SubnetID.Name = "other" },
 		"address":         func(m *managed) { m.Spec.PrivateIPAddress = "10.0.0.99" },
@@ -52,8 +54,7 @@ func TestReconcileDisconnectAfterASpecChange(t *testing.T) {
 		"invalid":         func(m *managed) { m.Spec = endpoint.Spec{} },
 	} {
 		for _, reconciled := range []string{"at once", "after Reconcile"} {
-			t.Run(name+" "+reconciled, func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(name+" "+reconciled, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					m := newManaged(t, fixture.Options{})
@@ -68,6 +69,7 @@ func TestReconcileDisconnectAfterASpecChange(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 func TestReconcileDisconnectLeavesOtherEndpoints(t *testing.T) {

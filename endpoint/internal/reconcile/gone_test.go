@@ -31,6 +31,7 @@ func TestRemovalsDoNotDependOnA404(t *testing.T) {
 		fixture.Check(t, m.Sim.RejectConnection(m.Spec.EndpointID.String(), "no"))
 	}
 	type steps = []func(*testing.T, *managed)
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		steps steps
 		left  int
@@ -46,8 +47,7 @@ func TestRemovalsDoNotDependOnA404(t *testing.T) {
 			if status == http.StatusForbidden && strings.HasSuffix(name, "cluster deleted") {
 				continue // the same response as for a cluster that the API key may not see
 			}
-			t.Run(fmt.Sprint(name, " ", status), func(t *testing.T) {
-				testsize.Sample(t, 2)
+			cases.Add(fmt.Sprint(name, " ", status), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					m := newManaged(t, fixture.Options{})
@@ -61,6 +61,7 @@ func TestRemovalsDoNotDependOnA404(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 func TestReconcileNoticesADeletedCluster(t *testing.T) {

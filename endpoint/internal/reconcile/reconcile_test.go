@@ -24,9 +24,9 @@ import (
 // reaches the same end by the same changes as Connect.
 func TestReconcileGetsWhereConnectGets(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range fixture.Situations() {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -86,6 +86,7 @@ func TestReconcileGetsWhereConnectGets(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // throughJSON encodes and decodes a result, as a workflow engine does.

@@ -18,10 +18,10 @@ import (
 // A request that nobody answers costs one try, also if all endpoints of a fleet wait for it.
 func TestSilentRequestCostsOneTry(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, path := range []string{"clusters/*", "privateLinkService", "virtualNetworks/*", "privateEndpoints/*", "privateEndpointConnections"} {
 		for _, method := range []string{"GET", "PUT", "POST"} {
-			t.Run(method+" "+path, func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(method+" "+path, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
@@ -42,6 +42,7 @@ func TestSilentRequestCostsOneTry(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // An operation that ends because something else is busy is begun again, but not for ever.

@@ -25,6 +25,7 @@ import (
 func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 	t.Parallel()
 	const times = 5
+	cases := testsize.Matrix(t, 3)
 	for name, fault := range map[string]simulator.Fault{
 		"503":                     {Kind: simulator.FaultKindRefuse, Status: 503},
 		"500":                     {Kind: simulator.FaultKindRefuse, Status: 500},
@@ -47,8 +48,7 @@ func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 				if verb == "Plan" || verb == "Reconcile" {
 					continue // whose caller is the one to call again
 				}
-				t.Run(name+"/"+request+"/"+verb, func(t *testing.T) {
-					testsize.Sample(t, 3)
+				cases.Add(name+"/"+request+"/"+verb, func(t *testing.T) {
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) {
 						w := fixture.New(t, fixture.Options{})
@@ -69,6 +69,7 @@ func TestPassingRefusalsAreWaitedOut(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 // An operation whose reply cannot be read holds up nothing: the endpoint itself counts.
@@ -311,8 +312,9 @@ func TestNameOfADeletedEndpointIsWaitedFor(t *testing.T) {
 	all["StepFleet"] = func(ctx context.Context, w *fixture.Clouds) error {
 		return fixture.StepAll(ctx, w, false, endpoint.StepFleetOptions{})
 	}
+	cases := testsize.Table(t)
 	for verb, connect := range all {
-		t.Run(verb, func(t *testing.T) {
+		cases.Add(verb, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -340,6 +342,7 @@ func TestNameOfADeletedEndpointIsWaitedFor(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // A name that stays taken is the name of something else: the error says so after half an hour.

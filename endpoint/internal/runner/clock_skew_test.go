@@ -14,6 +14,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -68,6 +69,7 @@ func TestStatesOfAClockThatWasAhead(t *testing.T) {
 // ConfirmAfter replaces nothing, and nobody waits for the other's clock.
 func TestClocksDiffer(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, differ := range []time.Duration{-3 * time.Hour, -3 * time.Minute, 3 * time.Minute, 3 * time.Hour} {
 		for verb, turn := range map[string]func(*testing.T, *fixture.Clouds) func() (next time.Time, done bool){
 			"Reconcile": func(t *testing.T, w *fixture.Clouds) func() (time.Time, bool) {
@@ -95,7 +97,7 @@ func TestClocksDiffer(t *testing.T) {
 				}
 			},
 		} {
-			t.Run(verb+" "+differ.String(), func(t *testing.T) {
+			cases.Add(verb+" "+differ.String(), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					const odd = 100 * time.Second // less than ConfirmAfter
@@ -137,6 +139,7 @@ func TestClocksDiffer(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // elsewhere encodes a state and decodes it as a process would save it whose clock differs.

@@ -30,13 +30,13 @@ func lags() map[string]simulator.ReadLag {
 // changes as without.
 func TestReadLagIsWaitedOut(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 3)
 	for name, lag := range lags() {
 		for verb, act := range fixture.Connectors() {
 			if verb == "Plan" {
 				continue // it changes nothing that could be read late
 			}
-			t.Run(name+"/"+verb, func(t *testing.T) {
-				testsize.Sample(t, 2)
+			cases.Add(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{Cluster: simulator.Cluster{JustCreated: true}, Lag: lag})
@@ -68,15 +68,16 @@ func TestReadLagIsWaitedOut(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A replacement succeeds as well, and happens once.
 func TestReadLagInAReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 4)
 	for name, lag := range lags() {
 		for situation, spoiling := range fixture.Damages() {
-			t.Run(name+"/"+situation, func(t *testing.T) {
-				testsize.Sample(t, 4)
+			cases.Add(name+"/"+situation, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{Lag: simulator.ReadLag{Azure: time.Nanosecond}})
@@ -100,6 +101,7 @@ func TestReadLagInAReplacement(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Disconnect finds what another process has just connected, although no replica shows it yet.

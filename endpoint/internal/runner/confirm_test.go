@@ -113,11 +113,11 @@ func (o oddity) passing(r *http.Request, pass func() (*http.Response, error)) (*
 // the connection.
 func TestOddReadingsHarmNothing(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 8)
 	for name, oddity := range oddities() {
 		for verb, act := range fixture.Connectors() {
 			for _, length := range []time.Duration{0, 45 * time.Second} {
-				t.Run(name+"/"+verb+"/"+length.String(), func(t *testing.T) {
-					testsize.Sample(t, 4)
+				cases.Add(name+"/"+verb+"/"+length.String(), func(t *testing.T) {
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) {
 						var until time.Time
@@ -152,6 +152,7 @@ func TestOddReadingsHarmNothing(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 // A contradiction that lasts gives an error, but not before a minute has passed. A Pending
@@ -160,6 +161,7 @@ func TestOddReadingsHarmNothing(t *testing.T) {
 func TestLastingContradictionsAreTold(t *testing.T) {
 	t.Parallel()
 	const first = time.Minute
+	cases := testsize.Matrix(t, 3)
 	for name, is := range map[string]error{
 		"no private endpoint": endpoint.ErrUnusable, "connection Pending": nil, "connection Rejected": endpoint.ErrUnusable,
 		"connection Disconnected": endpoint.ErrUnusable, "connection Removed": endpoint.ErrUnusable, "another target": endpoint.ErrMismatch,
@@ -170,8 +172,7 @@ func TestLastingContradictionsAreTold(t *testing.T) {
 			if verb == "Plan" {
 				continue // it answers at once
 			}
-			t.Run(name+"/"+verb, func(t *testing.T) {
-				testsize.Sample(t, 2)
+			cases.Add(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					odd, looks := false, 0
@@ -202,6 +203,7 @@ func TestLastingContradictionsAreTold(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Only a cloud's own word that something is gone lets a client replace it or take it for deleted.
@@ -214,6 +216,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 	})
 	azure := func(r *http.Request) bool { return path.Base(path.Dir(r.URL.Path)) == "privateEndpoints" }
 	tidb := func(r *http.Request) bool { return strings.Contains(r.URL.Host, fixture.TiDBHost) }
+	cases := testsize.Matrix(t, 3)
 	for name, reply := range map[string]struct {
 		meets  func(*http.Request) bool
 		status int
@@ -230,8 +233,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 			`"location":"eastus2","properties":{"provisioningState":"Succeeded"}}`},
 	} {
 		for verb, act := range all {
-			t.Run(name+"/"+verb, func(t *testing.T) {
-				testsize.Sample(t, 2)
+			cases.Add(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					odd := false
@@ -264,6 +266,7 @@ func TestRepliesThatProveNothing(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A reply need not show what only confirms the rest.

@@ -182,7 +182,7 @@ func crashMatrix(t *testing.T, prepare func(*testing.T, *fixture.Clouds), act fu
 		return requests, survived
 	}
 	requests, _ := attempt(t, calamity{}, 0)
-	step := fixture.Stride()
+	step := min(fixture.Stride(), requests) // every calamity runs
 	cases, survived := 0, 0
 	for i, calamity := range calamities() {
 		for n := 1 + i%step; n <= requests; n += step {
@@ -200,6 +200,7 @@ func crashMatrix(t *testing.T, prepare func(*testing.T, *fixture.Clouds), act fu
 		}
 	}
 	t.Logf("%d cases: %d calamities at each of %d requests (1 in %d); all converge, %d without being called again", cases, len(calamities()), requests, step, survived)
+	testsize.LogCases(t, cases, len(calamities())*requests)
 	if requests < 10 {
 		t.Errorf("only %d requests have met them", requests)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -22,8 +23,9 @@ import (
 // Disconnect deletes whatever Connect may find, and does nothing the second time.
 func TestDisconnectFromEverySituation(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range fixture.Situations() {
-		t.Run(name, func(t *testing.T) {
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
@@ -42,6 +44,7 @@ func TestDisconnectFromEverySituation(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestDisconnectTakesAzureFirst(t *testing.T) {

@@ -65,10 +65,10 @@ func bans() map[string]ban {
 // once the ban is lifted, both sides go.
 func TestForbiddenDeletionCutsNothing(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, ban := range bans() {
 		for verb, remove := range fixture.Removers() {
-			t.Run(name+"/"+verb, func(t *testing.T) {
-				testsize.Sample(t, 1)
+			cases.Add(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
@@ -95,18 +95,19 @@ func TestForbiddenDeletionCutsNothing(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A replacement that Azure forbids changes nothing in TiDB Cloud either.
 func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Matrix(t, 3)
 	for name, ban := range bans() {
 		for verb, connect := range fixture.Connectors() {
 			if verb == "Plan" {
 				continue
 			}
-			t.Run(name+"/"+verb, func(t *testing.T) {
-				testsize.Sample(t, 2)
+			cases.Add(name+"/"+verb, func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					w := fixture.New(t, fixture.Options{})
@@ -140,6 +141,7 @@ func TestForbiddenReplacementLeavesNoHalf(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // An API key that may not delete the registration is found out before Azure's side is deleted.

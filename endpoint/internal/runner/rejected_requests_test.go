@@ -57,6 +57,7 @@ func TestRefusalMatrix(t *testing.T) {
 	t.Parallel()
 	connect := func(t *testing.T, w *fixture.Clouds) { w.Connect(t) }
 	fresh := func(*testing.T, *fixture.Clouds) {}
+	cases := testsize.Table(t)
 	for name, verb := range map[string]struct {
 		prepare func(*testing.T, *fixture.Clouds)
 		run     func(context.Context, *fixture.Clouds) error
@@ -81,22 +82,25 @@ func TestRefusalMatrix(t *testing.T) {
 			return fixture.StepAll(ctx, w, true, endpoint.StepFleetOptions{MaxDuration: time.Millisecond})
 		}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 3)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			requests := refuseFrom(t, -1, "", refusal{}, verb.prepare, verb.run)
-			step, cases := 2*fixture.Stride(), 0
+			ran, total := 0, 0
 			for i, refusal := range refusals() {
 				for _, host := range []string{fixture.AzureHost, fixture.TiDBHost} {
-					for n := i % step; n < requests; n += step {
-						refuseFrom(t, n, host, refusal, verb.prepare, verb.run)
-						cases++
+					// The refusals alternate between the even and the odd requests.
+					for n := i % 2; n < requests; n += 2 {
+						if total++; total%fixture.Stride() == 0 {
+							refuseFrom(t, n, host, refusal, verb.prepare, verb.run)
+							ran++
+						}
 					}
 				}
 			}
-			t.Logf("%d cases: %d refusals by either cloud from one of %d requests on (1 in %d)", cases, len(refusals()), requests, step)
+			testsize.LogCases(t, ran, total)
 		})
 	}
+	cases.Run()
 }
 
 // refuseFrom runs a verb while a cloud refuses each request but the first n. It returns the number

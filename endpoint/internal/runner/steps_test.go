@@ -118,7 +118,7 @@ func TestCreateEndpointWaitsForADeletedRegistrationOnlyIfThereIsTime(t *testing.
 func TestStepsOutlastStaleReads(t *testing.T) {
 	t.Parallel()
 	starts := []simulator.EndpointState{"", simulator.EndpointStateCreating, simulator.EndpointStateDiscovered, simulator.EndpointStatePending}
-	for seed := 0; seed < 120; seed += fixture.Stride() {
+	for _, seed := range fixture.Seeds(t, 120) {
 		synctest.Test(t, func(t *testing.T) {
 			clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: starts[seed/12%len(starts)], Simulator: simulator.Options{Seed: uint64(seed), Record: true}})
 			fixture.Check(t, clouds.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second}))

@@ -56,8 +56,9 @@ func TestRoleCheckAcceptsEachFormOfRejection(t *testing.T) {
 	t.Parallel()
 	forms := notFoundForms()
 	forms["500 for a duplicate"] = errorForm{500, `{"code":500,"message":"exists",` + internalDetail}
+	cases := testsize.Table(t)
 	for name, form := range forms {
-		t.Run(name, func(t *testing.T) {
+		cases.Add(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				for caller, connect := range fixture.Connectors() {
 					w := form.respondTo(t, isRoleCheck)
@@ -75,6 +76,7 @@ func TestRoleCheckAcceptsEachFormOfRejection(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestRoleCheckStopsOnlyForARefusalOfTheKey(t *testing.T) {
@@ -162,11 +164,11 @@ func TestFleetSharesAnUnexplainedRoleCheck(t *testing.T) {
 
 func TestServiceOfANewClusterIsNotFoundAtFirst(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, form := range notFoundForms() {
 		for caller, connect := range fixture.Connectors() {
 			for _, hidden := range [][]string{{"privateLinkService"}, {"privateLinkService", "privateEndpointConnections"}} {
-				t.Run(name+"/"+caller+"/"+strings.Join(hidden, "+"), func(t *testing.T) {
-					testsize.Sample(t, 1)
+				cases.Add(name+"/"+caller+"/"+strings.Join(hidden, "+"), func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) {
 						start := time.Now()
 						w := form.respondTo(t, func(r *http.Request) bool {
@@ -186,6 +188,7 @@ func TestServiceOfANewClusterIsNotFoundAtFirst(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 func TestServiceOfAMissingNodeGroupIsNotAwaited(t *testing.T) {

@@ -253,6 +253,7 @@ func TestLateClouds(t *testing.T) {
 	unlist := func(w *timed) {
 		w.intercept(`^GET .*/privateEndpointConnections\?`, 90*time.Second, fixture.Respond(http.StatusOK, `{"privateEndpointConnections":[]}`))
 	}
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		state simulator.EndpointState
 		fault func(*timed)
@@ -277,8 +278,7 @@ func TestLateClouds(t *testing.T) {
 		"Disconnect while not listed":     {"Pending", unlist, disconnect, nil, 7 * minute, ""},
 		"a message does not delay":        {"Active", rewrite(time.Hour, `"message":""`, `"message":"note"`), disconnect, nil, minute, ""},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := newTimed(t, test.state, true)
@@ -289,6 +289,7 @@ func TestLateClouds(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func TestTimeoutMentionsFailFastOnlyIfItHelps(t *testing.T) {

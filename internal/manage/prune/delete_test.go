@@ -40,6 +40,7 @@ func TestStoppedDeletion(t *testing.T) {
 	outage := simulator.Fault{Cloud: "tidbcloud", Status: http.StatusServiceUnavailable, Times: -1}
 	denied := simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Status: http.StatusForbidden, Times: -1}
 	locked := simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Status: http.StatusConflict, Code: "ScopeLocked", Times: size - 5}
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		graceful               bool
 		cancel, abort, timeout time.Duration // cancel and abort count from the first deletion; 0 means never
@@ -56,8 +57,7 @@ func TestStoppedDeletion(t *testing.T) {
 		"TiDB Cloud denies deletion": {fault: denied, leftovers: 50, within: 150 * time.Second},
 		"Azure denies deletion":      {fault: locked, deleted: 5, within: 150 * time.Second},
 	} {
-		t.Run(name, func(t *testing.T) {
-			testsize.Sample(t, 1)
+		cases.Add(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				hook := new(deletionHook)
 				options := &endpointtest.Options{Simulator: simulator.Options{Latency: 10 * time.Millisecond}}
@@ -110,6 +110,7 @@ func TestStoppedDeletion(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 func orNever(d time.Duration) time.Duration {

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 var seed = flag.Uint64("seed", 1, "of the requests that TestGenerated makes by chance")
@@ -50,6 +51,7 @@ func TestGenerated(t *testing.T) {
 	if race.Enabled {
 		sampled = 8 // the race detector is slow, and finds nothing in requests that are sent one at a time
 	}
+	testsize.LogCases(t, (len(requests)+sampled-1)/sampled, len(requests))
 	for shard := range shards {
 		wait.Go(func() {
 			s := &sender{t: t, saved: saved, first: first, tally: tally{}, failed: map[string][]string{}}

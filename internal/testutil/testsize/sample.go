@@ -2,46 +2,74 @@ package testsize
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
-	"flag"
-	"testing"
-
-	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
+	"maps"
+	"slices"
+	"strings"
 )
 
-// AllCases reports whether large matrices run every case. They do at full size, while golden files are
-// rewritten, and if -run selects the tests, so that a case that failed in CI can be run by its name.
-func AllCases() bool {
-	update := flag.Lookup("update")
-	rewrites := update != nil && update.Value.String() == "true"
-	return Full() || rewrites || flag.Lookup("test.run").Value.String() != ""
+// sample chooses among the names of a test's cases.
+type sample struct {
+	ranked []string
+	chosen map[string]bool
 }
 
-// SkipUnlessAllCases skips a large run that has no smaller sample, unless [AllCases] is true.
-func SkipUnlessAllCases(t testing.TB) {
-	t.Helper()
-	SkipIfShort(t)
-	if !AllCases() {
-		t.Skip("large run: select the test with -run")
+// newSample ranks the names by a hash, so that their order does not matter. The hash includes the name
+// of the test, so that tests which share a table choose different rows.
+func newSample(test string, names []string) sample {
+	hashes := map[string][]byte{}
+	for _, name := range names {
+		sum := sha256.Sum256([]byte(test + "/" + name))
+		hashes[name] = sum[:]
+	}
+	byHash := func(a, b string) int { return slices.Compare(hashes[a], hashes[b]) }
+	return sample{ranked: slices.SortedFunc(maps.Keys(hashes), byHash), chosen: map[string]bool{}}
+}
+
+// fill adds names until at least one in n is chosen.
+func (s sample) fill(n int) {
+	for _, name := range s.ranked {
+		if n*len(s.chosen) >= len(s.ranked) {
+			return
+		}
+		s.chosen[name] = true
 	}
 }
 
-// Sample skips all but about one in n cases of a large matrix, unless [AllCases] is true. Half of
-// that sample runs under the race detector, and a quarter with -short. Call it first in each subtest.
-func Sample(t testing.TB, n uint32) {
-	t.Helper()
-	if testing.Short() {
-		n *= 4
-	} else if race.Enabled {
-		n *= 2
+// coverRows adds names until the sample includes every row. To keep the sample small, it prefers the
+// names with the most new rows.
+func (s sample) coverRows() {
+	most := 0
+	for _, name := range s.ranked {
+		most = max(most, len(rowsOf(name)))
 	}
-	if !AllCases() && !inSample(t.Name(), n) {
-		t.Skip("not in the sample: select the test with -run")
+	covered := map[row]bool{}
+	for required := most; required > 0; required-- {
+		for _, name := range s.ranked {
+			added := slices.DeleteFunc(rowsOf(name), func(r row) bool { return covered[r] })
+			if len(added) < required {
+				continue
+			}
+			s.chosen[name] = true
+			for _, r := range added {
+				covered[r] = true
+			}
+		}
 	}
 }
 
-// inSample depends only on the name, so that neither the order of the cases nor a new case changes the sample.
-func inSample(name string, n uint32) bool {
-	sum := sha256.Sum256([]byte(name))
-	return binary.BigEndian.Uint32(sum[:])%n == 0
+// row is an entry in one of the tables that a matrix combines.
+type row struct {
+	table int
+	name  string
+}
+
+// rowsOf returns the rows that a case combines. A name without a slash, such as a seed, has none.
+func rowsOf(name string) (rows []row) {
+	if !strings.Contains(name, "/") {
+		return nil
+	}
+	for table, part := range strings.Split(name, "/") {
+		rows = append(rows, row{table, part})
+	}
+	return rows
 }

@@ -1,10 +1,12 @@
-// Package testsize selects how much the tests run. By default, large matrices run a fixed sample.
-// With -short the tests skip the runs that take seconds. With -run they include every case.
-// With TIDBPRIVATELINK_SLOW_TESTS=1 they add the full-size runs behind the published figures.
-// .ci/run does that for every package of the root module that would otherwise leave out a case.
+// Package testsize selects how much the tests run. By default, tables run every case and generated
+// matrices run a fixed sample. With -short the tests also sample tables, and skip the runs that take
+// seconds. With -run they include every case. With TIDBPRIVATELINK_SLOW_TESTS=1 they add the full-size
+// runs behind the published figures. .ci/run does that for every package of the root module that would
+// otherwise leave out a case.
 package testsize
 
 import (
+	"flag"
 	"os"
 	"testing"
 
@@ -16,6 +18,21 @@ func SkipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("large run: run without -short")
+	}
+}
+
+// AllCases reports whether large matrices run every case. They do at full size, while golden files are
+// rewritten, and if -run selects the tests, so that a case that failed in CI can be run by its name.
+func AllCases() bool {
+	return Full() || flagValue("update") == "true" || flagValue("test.run") != ""
+}
+
+// SkipUnlessAllCases skips a large run that has no smaller sample, unless [AllCases] is true.
+func SkipUnlessAllCases(t testing.TB) {
+	t.Helper()
+	SkipIfShort(t)
+	if !AllCases() {
+		t.Skip("large run: select the test with -run")
 	}
 }
 
@@ -31,4 +48,12 @@ func SkipUnlessFull(t testing.TB) {
 	if !Full() {
 		t.Skip("full size: set TIDBPRIVATELINK_SLOW_TESTS=1, and run without -short and -race")
 	}
+}
+
+// flagValue returns "" if the test binary has no such flag.
+func flagValue(name string) string {
+	if f := flag.Lookup(name); f != nil {
+		return f.Value.String()
+	}
+	return ""
 }

@@ -114,49 +114,48 @@ func TestAccountFaults(t *testing.T) {
 	testsize.SkipIfShort(t)
 	t.Parallel()
 	behaviors := errorBehaviors()
+	cases := testsize.Matrix(t, 8)
 	for _, verb := range slices.Compact(slices.Clone(chaosVerbs)) {
-		t.Run(verb, func(t *testing.T) {
-			t.Parallel()
-			plain := chaosPlan{
-				seed: 1, verb: verb, connected: verb == "Disconnect", clusters: []bool{false}, specs: []chaosSpec{{replacements: 1}},
-				retryDelay: time.Second, keepSpecs: everyone, keepFaults: everyone,
+		plain := chaosPlan{
+			seed: 1, verb: verb, connected: verb == "Disconnect", clusters: []bool{false}, specs: []chaosSpec{{replacements: 1}},
+			retryDelay: time.Second, keepSpecs: everyone, keepFaults: everyone,
+		}
+		var requests []wire.Request
+		for _, plain.behavior = range behaviors {
+			out := plain.play(t, false)
+			if len(out.wrong)+len(out.returned) > 0 {
+				t.Fatalf("%swithout faults: %q %v", plain, out.wrong, out.returned)
 			}
-			var requests []wire.Request
-			for _, plain.behavior = range behaviors {
-				out := plain.play(t, false)
-				if len(out.wrong)+len(out.returned) > 0 {
-					t.Fatalf("%swithout faults: %q %v", plain, out.wrong, out.returned)
-				}
-				// Only the requests that every behavior has in common are certain to be sent.
-				if requests == nil {
-					requests = out.kinds
-				}
-				requests = slices.DeleteFunc(requests, func(r wire.Request) bool { return !slices.Contains(out.kinds, r) })
+			// Only the requests that every behavior has in common are certain to be sent.
+			if requests == nil {
+				requests = out.kinds
 			}
-			if len(requests) < 5 {
-				t.Fatalf("%s sends only %q", verb, requests)
-			}
-			for i, fault := range accountFaults() {
-				t.Run(fault.name, func(t *testing.T) {
-					testsize.Sample(t, 8)
-					failed := false
-					for j, request := range requests {
-						p := plain
-						p.behavior = behaviors[(i*len(requests)+j)%len(behaviors)]
-						p.faults = []chaosFault{{kind: fault.chaosKind, request: request, times: 1, length: 20 * time.Minute}}
-						out := p.play(t, false)
-						failed = failed || len(out.returned) > 0
-						if wrong := fault.check(out, request); len(wrong) > 0 {
-							t.Errorf("%s%s", p, strings.Join(wrong, "\n"))
-						}
+			requests = slices.DeleteFunc(requests, func(r wire.Request) bool { return !slices.Contains(out.kinds, r) })
+		}
+		if len(requests) < 5 {
+			t.Fatalf("%s sends only %q", verb, requests)
+		}
+		for i, fault := range accountFaults() {
+			cases.Add(verb+"/"+fault.name, func(t *testing.T) {
+				t.Parallel()
+				failed := false
+				for j, request := range requests {
+					p := plain
+					p.behavior = behaviors[(i*len(requests)+j)%len(behaviors)]
+					p.faults = []chaosFault{{kind: fault.chaosKind, request: request, times: 1, length: 20 * time.Minute}}
+					out := p.play(t, false)
+					failed = failed || len(out.returned) > 0
+					if wrong := fault.check(out, request); len(wrong) > 0 {
+						t.Errorf("%s%s", p, strings.Join(wrong, "\n"))
 					}
-					if errors.Is(fault.sentinel, endpoint.ErrAuthentication) && !fault.brief && !failed {
-						t.Errorf("%s: no call returned an error in 20 minutes", fault.name)
-					}
-				})
-			}
-		})
+				}
+				if errors.Is(fault.sentinel, endpoint.ErrAuthentication) && !fault.brief && !failed {
+					t.Errorf("%s: no call returned an error in 20 minutes", fault.name)
+				}
+			})
+		}
 	}
+	cases.Run()
 }
 
 // check returns what is wrong with the outcome of a plan that has only this fault.

@@ -44,7 +44,7 @@ func TestRandomScenariosWithNoWait(t *testing.T) {
 // runApprovals runs scenarios in which the approver chooses between Accept and two ways to delete a registration.
 func runApprovals(t *testing.T, seeds int, first, second string) {
 	deletions, scenarios := map[string]int{}, 0
-	for seed := 0; seed < seeds; seed += fixture.Stride() {
+	for _, seed := range fixture.Seeds(t, seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			scenarios++
 			synctest.Test(t, func(t *testing.T) {

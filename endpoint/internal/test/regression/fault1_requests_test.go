@@ -15,14 +15,16 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // Audit marks a leftover registration as safe to delete only if a second list shows that no endpoint has its address.
 func TestAuditNeedsASecondListToCallAHostNameUnused(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, listed := range map[string]bool{"the list succeeds": true, "the list fails": false} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.leaveRegistration()
 			if !listed {
@@ -39,6 +41,7 @@ func TestAuditNeedsASecondListToCallAHostNameUnused(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // A replacement has deleted the private endpoint when the object is deleted and TiDB Cloud has an outage.
@@ -114,8 +117,9 @@ func TestErrorOfAFailedRecreationDoesNotClaimAnEndpoint(t *testing.T) {
 // the registration that remains, also after the fleet has tried again or the spec's tags have changed.
 func TestErrorOfAHalfFinishedReplacementSurvivesANewRun(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"Retry", "NewTags"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, spec := w.halfReplaced()
 			registration := fleet.Members()[0].Endpoint.Connection.ID
@@ -142,6 +146,7 @@ func TestErrorOfAHalfFinishedReplacementSurvivesANewRun(t *testing.T) {
 			w.wantClouds("tidb: FAILED")
 		})
 	}
+	cases.Run()
 }
 
 // While sign-in fails, a fleet reports the cause and sends few token requests. It resumes soon after
@@ -149,6 +154,7 @@ func TestErrorOfAHalfFinishedReplacementSurvivesANewRun(t *testing.T) {
 func TestFleetResumesAfterSignInFailures(t *testing.T) {
 	t.Parallel()
 	const members, outage = 50, 15 * time.Minute
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		status     int
 		body       string
@@ -162,7 +168,7 @@ func TestFleetResumesAfterSignInFailures(t *testing.T) {
 		},
 		"outage": {http.StatusServiceUnavailable, "", endpoint.ErrTemporary, "503", 2 * members},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			check(t, w.Simulator.InjectFault(simulator.Fault{
 				Cloud: "entra", Method: http.MethodPost, Kind: simulator.FaultKindRefuse, Status: test.status, Body: test.body, For: outage,
@@ -206,6 +212,7 @@ func TestFleetResumesAfterSignInFailures(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Connect recovers from a lost response to its registration. Its Endpoint must give a connection string.
@@ -251,8 +258,9 @@ func TestNoConnectionStringAfterADisconnectAndHalfARefresh(t *testing.T) {
 // endpoint ready.
 func TestNoConnectionStringLongAfterADisconnectAndHalfARead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"Refresh", "WaitUntilActive"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.register(w.Spec, w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress)
 			time.Sleep(2 * time.Minute)
@@ -277,6 +285,7 @@ func TestNoConnectionStringLongAfterADisconnectAndHalfARead(t *testing.T) {
 			wantCode(t, err, endpoint.CodeNotReady)
 		})
 	}
+	cases.Run()
 }
 
 // TiDB Cloud fails every deletion while a DISCOVERED endpoint is unregistered. Unregister must not report
@@ -390,8 +399,9 @@ func TestDisconnectAfterANewRegistrationAndARetriedUnregistration(t *testing.T) 
 // and the projects cannot be listed. The default project's list proves nothing about that cluster.
 func TestOutageDoesNotHideAClusterOfAnotherProject(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"Disconnect of a registration", "finalizer of a working endpoint"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, ids := w.another(simulator.Cluster{ProjectID: w.Simulator.AddProject("production")})
 			state := w.reconciled(spec, "")
@@ -412,6 +422,7 @@ func TestOutageDoesNotHideAClusterOfAnotherProject(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Azure accepts a creation and ends it with RetryableError, once.
@@ -491,6 +502,7 @@ func TestReleaseAfterADeletionWhoseReplyWasLost(t *testing.T) {
 // A short outage hides which endpoint has the IP address of a leftover registration.
 func TestAuditSparesAHostNameAfterAnOutage(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]hostNameTest{
 		"TiDB Cloud fails at the second node group": {
 			otherNodeGroup: true, before: connectAndWait,
@@ -508,14 +520,16 @@ func TestAuditSparesAHostNameAfterAnOutage(t *testing.T) {
 			code: endpoint.CodeUnavailable, findings: "tidb: NoPrivateEndpoint",
 		},
 	} {
-		bubble(t, name, test.run)
+		addBubble(cases, name, test.run)
 	}
+	cases.Run()
 }
 
 // Audit reads one cluster and fails to read a second. It must not call a working endpoint of the second
 // unregistered, or advise deleting a rejected one in Azure alone, which would leave its registration.
 func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		otherProject bool
 		client       func(w testbed, cluster string) *endpoint.Client
@@ -547,7 +561,7 @@ func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 		},
 	} {
 		for _, state := range []string{"working", "rejected"} {
-			bubble(t, name+"/"+state, func(t *testing.T) {
+			addBubble(cases, name+"/"+state, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				var cluster simulator.Cluster
 				if test.otherProject {
@@ -567,4 +581,5 @@ func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }

@@ -21,6 +21,7 @@ import (
 // A lost step sent the deletion, and the resumed step has seen it in Azure. So it has begun.
 func TestDeletionOfALostStepCountsAsBegun(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, downtime := range []time.Duration{0, 5 * time.Minute} {
 		start := func(t *testing.T) (testbed, *endpoint.Fleet) {
 			w := newTestbed(t, simulator.Options{})
@@ -38,18 +39,18 @@ func TestDeletionOfALostStepCountsAsBegun(t *testing.T) {
 			finishSaved(t, w.Client, fleet)
 			w.wantConnected(fleet, wanted)
 		}
-		bubble(t, fmt.Sprint("Release after ", downtime), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("Release after ", downtime), func(t *testing.T) {
 			w, fleet := start(t)
 			w.resume(fleet)
 			release(t, w, fleet, false)
 		})
-		bubble(t, fmt.Sprint("Set and Release after ", downtime), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("Set and Release after ", downtime), func(t *testing.T) {
 			w, fleet := start(t)
 			check(t, fleet.Set(w.Spec))
 			w.resume(fleet)
 			release(t, w, fleet, true)
 		})
-		bubble(t, fmt.Sprint("Set after ", downtime), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("Set after ", downtime), func(t *testing.T) {
 			w, fleet := start(t)
 			w.resume(fleet)
 			check(t, fleet.Set(w.Spec))
@@ -58,6 +59,7 @@ func TestDeletionOfALostStepCountsAsBegun(t *testing.T) {
 			wantMembers(t, fleet, "tidb: ready")
 		})
 	}
+	cases.Run()
 }
 
 // A lost step deleted the private endpoint, and the resumed fleet has seen that. Release must not
@@ -85,7 +87,8 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 		finishSaved(t, w.Client, fleet)
 		w.wantConnected(fleet, wanted)
 	}
-	bubble(t, "when the removal continues", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "when the removal continues", func(t *testing.T) {
 		w, fleet := takenBack(t)
 		for i := 0; !fleet.Members()[0].Removing; i++ {
 			if i == 100 {
@@ -97,12 +100,12 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 		}
 		release(t, w, fleet, true)
 	})
-	bubble(t, "after another Remove", func(t *testing.T) {
+	addBubble(cases, "after another Remove", func(t *testing.T) {
 		w, fleet := takenBack(t)
 		fleet.Remove(w.Spec.EndpointID)
 		release(t, w, fleet, false)
 	})
-	bubble(t, "removed before its first step", func(t *testing.T) {
+	addBubble(cases, "removed before its first step", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		w.connect(w.Spec)
 		fleet := fleetOf(t, w.Spec)
@@ -110,6 +113,7 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 		w.resume(fleet)
 		release(t, w, fleet, false)
 	})
+	cases.Run()
 }
 
 // The context of a step ends while the read that confirms a member's error is finishing. The first
@@ -188,8 +192,9 @@ func TestInterruptedStepKeepsAnError(t *testing.T) {
 // error must mention the remaining registration, and must not say that nothing was deleted.
 func TestErrorOfAResumedRemovalAllowsForTheLostDeletion(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, throttled := range map[string]bool{"first step is lost": false, "step after throttling is lost": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -216,14 +221,16 @@ func TestErrorOfAResumedRemovalAllowsForTheLostDeletion(t *testing.T) {
 			wantMembers(t, fleet, "tidb: removing Unavailable")
 		})
 	}
+	cases.Run()
 }
 
 // A step begins to replace a rejected endpoint, and its result is lost. The resumed step sees the
 // deletion in progress, so Release ignores the member and the replacement finishes.
 func TestReleaseKeepsAMemberWhoseReplacementALostStepBegan(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, downtime := range []time.Duration{0, 5 * time.Minute} {
-		bubble(t, fmt.Sprint("after ", downtime), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("after ", downtime), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.MaxReplacements = 1
@@ -247,6 +254,7 @@ func TestReleaseKeepsAMemberWhoseReplacementALostStepBegan(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Somebody has removed a member's endpoint from both clouds, and the
@@ -312,8 +320,9 @@ func TestFailedOperationsEndAlike(t *testing.T) {
 // service must not use that knowledge after a reload.
 func TestSavedMemberDoesNotReviveADeletedService(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, run := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			run(t, w.Client, fleet)
@@ -336,14 +345,16 @@ func TestSavedMemberDoesNotReviveADeletedService(t *testing.T) {
 			w.wantClouds("tidb: Disconnected ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Azure accepts a creation and ends it with RetryableError, once.
 // A fleet that stays in memory begins it again. One that is saved between its steps must as well.
 func TestSavedFleetBeginsABusyCreationAgain(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, finish := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			check(t, w.Simulator.InjectFault(simulator.Fault{
 				Method: http.MethodPut, Path: "privateEndpoints/*", Kind: simulator.FaultKindRefuse, Status: http.StatusConflict, Code: "RetryableError", Later: true,
@@ -354,6 +365,7 @@ func TestSavedFleetBeginsABusyCreationAgain(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Steps are taken with Resumed. Azure begins to
@@ -361,8 +373,9 @@ func TestSavedFleetBeginsABusyCreationAgain(t *testing.T) {
 // other subscription.
 func TestThrottledSubscriptionDelaysNoOtherAfterALostStep(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for from := range 13 {
-		bubble(t, fmt.Sprint("request ", from+1), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("request ", from+1), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			other, subscription := w.Spec, w.Simulator.AddSubscription(simulator.AzureRoleOwner)
 			other.SubnetID, other.EndpointID.SubscriptionID = w.subnet(simulator.VirtualNetwork{SubscriptionID: subscription}), subscription
@@ -372,14 +385,16 @@ func TestThrottledSubscriptionDelaysNoOtherAfterALostStep(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // LookNow comes at the instant of the last list. A saved fleet has lost what that list showed of members
 // at rest, so it must not take the list for a read of the registration.
 func TestSavedListDoesNotHideARegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, finish := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finish(t, w.Client, fleet)
@@ -396,4 +411,5 @@ func TestSavedListDoesNotHideARegistration(t *testing.T) {
 			w.wantClouds("tidb: ACTIVE")
 		})
 	}
+	cases.Run()
 }

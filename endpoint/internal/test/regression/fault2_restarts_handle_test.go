@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -36,8 +37,9 @@ func TestNoConnectionStringAfterAnInterruptedDelete(t *testing.T) {
 // the client that deleted it must not give its connection string.
 func TestNoConnectionStringForADeletedEndpointWhoseRegistrationWasNotListed(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, nic := range map[string]string{"generated interface name": "", "custom interface name": "orders-nic"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{
 				Durations: simulator.Durations{Acceptance: 30 * time.Second},
 				ReadLag:   simulator.ReadLag{Azure: 90 * time.Second, TiDBCloud: 90 * time.Second, Steady: true},
@@ -57,6 +59,7 @@ func TestNoConnectionStringForADeletedEndpointWhoseRegistrationWasNotListed(t *t
 			wantCode(t, err, endpoint.CodeNotReady)
 		})
 	}
+	cases.Run()
 }
 
 // Unregister is interrupted while TiDB Cloud deletes the registration. The endpoint is later replaced,
@@ -173,6 +176,7 @@ func TestRepeatedUnregisterSucceedsWithinAShortDeadline(t *testing.T) {
 // minute. The caller rolls back with Unregister, which must not succeed while the registration remains.
 func TestUnregisterAfterAnInterruptedAccept(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare func(testbed)
 		clouds  string
@@ -180,7 +184,7 @@ func TestUnregisterAfterAnInterruptedAccept(t *testing.T) {
 		"one read of Azure misses the endpoint": {func(w testbed) { w.missOnce(w.Spec) }, "tidb: Disconnected"},
 		"the private endpoint is deleted first": {func(w testbed) { w.deleteInAzure(w.Spec.EndpointID) }, ""},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
 			ep := w.acceptInterrupted()
 			test.prepare(w)
@@ -188,4 +192,5 @@ func TestUnregisterAfterAnInterruptedAccept(t *testing.T) {
 			w.wantClouds(test.clouds)
 		})
 	}
+	cases.Run()
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -149,8 +150,9 @@ func TestInterruptedDisconnectDoesNotClaimAnUnprovenDeletion(t *testing.T) {
 // must name the registration that remains, and must not claim that the private endpoint remains.
 func TestInterruptedDisconnectOfALeftoverSaysWhichSideRemains(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, status := range []int{http.StatusConflict, http.StatusServiceUnavailable} {
-		bubble(t, fmt.Sprint(status), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint(status), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			leftover := w.connect(w.Spec).Connection.ID
 			w.deleteInAzure(w.Spec.EndpointID)
@@ -167,14 +169,16 @@ func TestInterruptedDisconnectOfALeftoverSaysWhichSideRemains(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // A replacement deletes the private endpoint, and the deadline passes while TiDB Cloud fails to delete
 // the registration. ConnectAll must report the remaining registration, as Connect does.
 func TestInterruptedReplacementSaysWhichSideRemains(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, call := range []string{"Connect", "ConnectAll"} {
-		bubble(t, call, func(t *testing.T) {
+		addBubble(cases, call, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.failAcceptance()
 			w.refuseUnregistrations()
@@ -196,6 +200,7 @@ func TestInterruptedReplacementSaysWhichSideRemains(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint from the portal, made with the service's alias, is

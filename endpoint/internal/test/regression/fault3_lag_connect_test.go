@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -38,6 +39,7 @@ func TestErrorOfAReplacementWhileAzureLags(t *testing.T) {
 // The client has deleted the registration, so its next Connect must not report it as ready.
 func TestConnectAfterALostUnregistrationWhileReadsLag(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		client       func(testbed) *endpoint.Client
 		lag, timeout time.Duration
@@ -46,7 +48,7 @@ func TestConnectAfterALostUnregistrationWhileReadsLag(t *testing.T) {
 		"throttled retry": {testbed.losingUnregistration, 90 * time.Second, 30 * time.Second, endpoint.CodeRateLimited},
 		"denied retry":    {testbed.losingUnregistrationSlowly, 110 * time.Second, 90 * time.Second, endpoint.CodePermissionDenied},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, laggingBy(test.lag))
 			client := test.client(w)
 			ep, err := client.Connect(t.Context(), w.Spec, nil)
@@ -58,6 +60,7 @@ func TestConnectAfterALostUnregistrationWhileReadsLag(t *testing.T) {
 			w.wantClouds("tidb: Disconnected")
 		})
 	}
+	cases.Run()
 }
 
 // The client deletes a registration, and reads lag by 90 seconds. Its next Connect gets stale reads, and
@@ -127,11 +130,12 @@ func TestReplacementDoesNotRegisterItsPredecessorsAddress(t *testing.T) {
 // not delete the new endpoint.
 func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for status, damage := range map[string]func(testbed){
 		"Rejected":     func(w testbed) { w.reject(w.Spec) },
 		"Disconnected": func(w testbed) { w.unregister() },
 	} {
-		bubble(t, status, func(t *testing.T) {
+		addBubble(cases, status, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.MaxReplacements = 1
@@ -164,6 +168,7 @@ func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Connect replaces a Pending endpoint that has a FAILED registration, and the new endpoint gets another
@@ -171,6 +176,7 @@ func TestRetriedDeletionOfAReplacementSparesTheNewEndpoint(t *testing.T) {
 // seconds after its deletion. Connect must register the address of the new endpoint.
 func TestReplacementDoesNotRegisterTheAddressOfAPendingPredecessor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, c := range map[string]struct {
 		nic string
 		lag time.Duration
@@ -179,7 +185,7 @@ func TestReplacementDoesNotRegisterTheAddressOfAPendingPredecessor(t *testing.T)
 		"custom interface name":    {"orders-nic", 110 * time.Second},
 		"generated interface name": {"", 110 * time.Second},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.Spec.CustomNetworkInterfaceName = c.nic
 			other := withAnotherName(w.Spec)
@@ -201,6 +207,7 @@ func TestReplacementDoesNotRegisterTheAddressOfAPendingPredecessor(t *testing.T)
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A client disconnects an endpoint with a custom interface name. Then it and another process both connect

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -35,18 +36,20 @@ func TestErrorAfterAnAcceptedDeletionWhileAzureLags(t *testing.T) {
 		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 75 * time.Second, Steady: true}))
 		return w
 	}
-	bubble(t, "the context ends", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "the context ends", func(t *testing.T) {
 		w := lagging(t)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		requireTruth(w, w.process().Disconnect(ctx, w.Spec, nil), endpoint.CodeTimeout)
 	})
-	bubble(t, "TiDB Cloud goes down", func(t *testing.T) {
+	addBubble(cases, "TiDB Cloud goes down", func(t *testing.T) {
 		w := lagging(t)
 		deletion := w.on(deletes)
 		client := w.process(w.on(toTiDB, deletion.hasFired).respond(tidbUnavailable), deletion)
 		requireTruth(w, client.Disconnect(t.Context(), w.Spec, nil), endpoint.CodeUnavailable)
 	})
+	cases.Run()
 }
 
 // Disconnect runs out of time just after an acceptance that TiDB Cloud's reads do not show yet. The error
@@ -92,6 +95,7 @@ func TestFailedDeletionOfAYoungActiveEndpointWhileReadsLag(t *testing.T) {
 // the two endpoints. Disconnect must not report success while the endpoint remains.
 func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, disconnect := range map[string]func(testbed){
 		"the operation cannot be polled": func(w testbed) {
 			err := w.process(w.on(pathHas("/operation")).respond(azureUnavailable)).Disconnect(w.t.Context(), w.Spec, nil)
@@ -109,7 +113,7 @@ func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
 			w.wantClouds("tidb: Pending FAILED")
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			w.failAcceptance()
 			time.Sleep(time.Hour)
@@ -123,6 +127,7 @@ func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
 			disconnect(w)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint was never accepted, so its DISCOVERED entry disappears when Disconnect deletes it in Azure.
@@ -130,8 +135,9 @@ func TestUnseenFailureOfTheDeletionOfARecreatedEndpoint(t *testing.T) {
 // Disconnect must succeed.
 func TestDisconnectOfADiscoveredEndpointSucceedsWhileTheListLags(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, status := range map[string]int{"404 for a missing entry": http.StatusNotFound, "403 for a missing entry": http.StatusForbidden} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 40 * time.Second, Steady: true}})
 			check(t, w.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: status}))
 			w.createInAzure(w.Spec, w.ServiceID)
@@ -143,6 +149,7 @@ func TestDisconnectOfADiscoveredEndpointSucceedsWhileTheListLags(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Azure carries out a deletion, but the response is lost. The next read is stale, and the repeated

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -87,8 +88,9 @@ func TestAcceptOfAnEndpointThatOnlyTiDBCloudShowedAtFirst(t *testing.T) {
 // while the registration remains.
 func TestUnregisterFindsARegistrationThatSomeReadsMiss(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for seed := range uint64(12) {
-		bubble(t, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Seed: seed + 1, ReadLag: simulator.ReadLag{TiDBCloud: 110 * time.Second}})
 			var registration string
 			var listed bool
@@ -113,6 +115,7 @@ func TestUnregisterFindsARegistrationThatSomeReadsMiss(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // An acceptance is undone at once, while TiDB Cloud's reads lag by 30 seconds. Unregister must not
@@ -200,8 +203,9 @@ func TestFailedCreationDoesNotReviveADeletedEndpointWithACustomInterface(t *test
 // lag by up to 75 seconds. Unregister must not succeed while the registration remains.
 func TestUnregisterOfANewEndpointWhileReplicasTakeTurns(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for seed := range uint64(12) {
-		bubble(t, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("seed ", seed+1), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Seed: seed + 1, ReadLag: simulator.ReadLag{Azure: 75 * time.Second, TiDBCloud: 75 * time.Second}})
 			service, err := w.Client.Service(t.Context(), w.Spec.NodeGroup, nil)
 			check(t, err)
@@ -214,6 +218,7 @@ func TestUnregisterOfANewEndpointWhileReplicasTakeTurns(t *testing.T) {
 			w.wantClouds("tidb: Disconnected")
 		})
 	}
+	cases.Run()
 }
 
 // A new endpoint is accepted in the console. For ten seconds, both clouds then respond from replicas that are older
@@ -247,8 +252,9 @@ func TestUnregisterOfANewEndpointAfterAStaleRefresh(t *testing.T) {
 // attempt gets a 503, and the retry finds nothing. Unregister must not succeed while the new registration remains.
 func TestUnregisterConfirmsARetryThatFoundNothing(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, outage := range []bool{false, true} {
-		bubble(t, fmt.Sprint("outage ", outage), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("outage ", outage), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 110 * time.Second, Steady: true}})
 			old := w.connect(w.Spec).Connection.ID
 			w.deleteInAzure(w.Spec.EndpointID)
@@ -270,6 +276,7 @@ func TestUnregisterConfirmsARetryThatFoundNothing(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint is deleted. An hour later, the caller creates it again in the portal, accepts it in the console, and
@@ -342,8 +349,9 @@ func TestUnregisterOfADiscoveredEndpointAfterAFailedAcceptWithStaleReads(t *test
 // if its first read is slow, it must confirm the empty list, and must not succeed while the registration remains.
 func TestUnregisterStillConfirmsAfterASlowFirstRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, delay := range []time.Duration{time.Second, 40 * time.Second} {
-		bubble(t, fmt.Sprint("the read takes ", delay), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("the read takes ", delay), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			w.connect(w.Spec)
 			w.unregister()
@@ -359,6 +367,7 @@ func TestUnregisterStillConfirmsAfterASlowFirstRead(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The client disconnects an endpoint with a custom interface name and creates it again. The operation is too
@@ -399,7 +408,8 @@ func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
 		w.deleteInAzure(w.Spec.EndpointID)
 		return w, w.createInAzure(w.Spec, service)
 	}
-	bubble(t, "an interrupted Connect is repeated", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "an interrupted Connect is repeated", func(t *testing.T) {
 		w, created := recreated(t)
 		client, spec, before := w.process(), w.Spec, w.deletions()
 		spec.MaxReplacements = 1
@@ -415,7 +425,7 @@ func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
 		}
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
-	bubble(t, "step by step", func(t *testing.T) {
+	addBubble(cases, "step by step", func(t *testing.T) {
 		w, _ := recreated(t)
 		service, err := w.process().Service(t.Context(), w.Spec.NodeGroup, nil)
 		check(t, err)
@@ -426,4 +436,5 @@ func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
 		check(t, ep.WaitUntilActive(t.Context(), nil))
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
+	cases.Run()
 }

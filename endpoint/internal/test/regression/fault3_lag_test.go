@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -93,8 +94,9 @@ func TestOldListDoesNotEndARemoval(t *testing.T) {
 // An endpoint is removed right after its creation, while reads lag by less than ConfirmAfter. Azure
 // accepts the deletion, which then fails. The removal does not report success.
 func TestFailedDeletionWhileReadsLag(t *testing.T) {
+	cases := testsize.Table(t)
 	for _, how := range []string{"finalizer", "fleet", "Disconnect"} {
-		bubble(t, how, func(t *testing.T) {
+		addBubble(cases, how, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			created := time.Now()
 			_, state := w.callUntil((*endpoint.Client).Reconcile, w.Spec, "", endpoint.ActionAccept)
@@ -121,6 +123,7 @@ func TestFailedDeletionWhileReadsLag(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // Stale reads of both clouds show a deleted endpoint as ready. Connecting creates a new endpoint.
@@ -131,7 +134,8 @@ func TestConnectJustAfterARemoval(t *testing.T) {
 		w.connect(w.Spec)
 		return w, w.rememberReady()
 	}
-	bubble(t, "Connect", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "Connect", func(t *testing.T) {
 		w, stale := start(t)
 		client := stale.process()
 		check(t, client.Disconnect(t.Context(), w.Spec, nil))
@@ -141,7 +145,7 @@ func TestConnectJustAfterARemoval(t *testing.T) {
 		w.wantWorking(connected.Snapshot())
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
-	bubble(t, "Reconcile", func(t *testing.T) {
+	addBubble(cases, "Reconcile", func(t *testing.T) {
 		w, stale := start(t)
 		result, err := w.finalized(w.Spec, "")
 		check(t, err)
@@ -154,7 +158,7 @@ func TestConnectJustAfterARemoval(t *testing.T) {
 		w.wantWorking(result.Endpoint)
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
-	bubble(t, "fleet", func(t *testing.T) {
+	addBubble(cases, "fleet", func(t *testing.T) {
 		w, stale := start(t)
 		fleet := fleetOf(t, w.Spec)
 		finish(t, w.Client, fleet)
@@ -170,6 +174,7 @@ func TestConnectJustAfterARemoval(t *testing.T) {
 		wantMembers(t, fleet, "tidb: ready")
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
+	cases.Run()
 }
 
 // Stale reads show the deletion of a predecessor while Azure fails to delete the current endpoint.
@@ -188,8 +193,9 @@ func TestFailedDeletionOfARecreatedEndpoint(t *testing.T) {
 			w.wantNothingLeft()
 		},
 	}
+	cases := testsize.Table(t)
 	for name, remove := range removals {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			w.connect(w.Spec)
 			time.Sleep(time.Hour)
@@ -203,4 +209,5 @@ func TestFailedDeletionOfARecreatedEndpoint(t *testing.T) {
 			remove(w)
 		})
 	}
+	cases.Run()
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -35,8 +36,9 @@ func TestAuditOfWhatAListHides(t *testing.T) {
 // strength of its outdated error.
 func TestReleaseAfterARestartAndALostRetry(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, restart := range map[string]bool{"same process": false, "restart after Remove": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -65,6 +67,7 @@ func TestReleaseAfterARestartAndALostRetry(t *testing.T) {
 			w.wantConnected(fleet, false)
 		})
 	}
+	cases.Run()
 }
 
 // A cluster is paused after its member was connected, and the
@@ -159,8 +162,9 @@ func TestRepeatedDisconnectDoesNotCallADeletedEndpointWorking(t *testing.T) {
 // cluster's endpoint. The error must not say that the private endpoint has been deleted.
 func TestErrorOfADeletedClustersRemovalDuringAnOutage(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, status := range map[string]int{"outage": http.StatusServiceUnavailable, "throttling": http.StatusTooManyRequests} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
@@ -179,12 +183,14 @@ func TestErrorOfADeletedClustersRemovalDuringAnOutage(t *testing.T) {
 			w.wantClouds("tidb: Disconnected")
 		})
 	}
+	cases.Run()
 }
 
 // One cloud starts to deny every request after the first deletion. In either order of deletion, the
 // error says which side remains.
 func TestErrorSaysWhichSideRemains(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, test := range []struct {
 		name         string
 		dead         bool // the registration is deleted first
@@ -196,7 +202,7 @@ func TestErrorSaysWhichSideRemains(t *testing.T) {
 		{"dead, Azure denies", true, "/subscriptions/", "the private endpoint remains in Azure"},
 	} {
 		for name, remove := range removers() {
-			bubble(t, test.name+"/"+name, func(t *testing.T) {
+			addBubble(cases, test.name+"/"+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				fleet := fleetOf(t, w.Spec)
 				finish(t, w.Client, fleet)
@@ -212,11 +218,13 @@ func TestErrorSaysWhichSideRemains(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Nothing is deleted until TiDB Cloud has confirmed the API key's role, whatever it responds instead.
 func TestRoleCheckFailsClosed(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for status, code := range map[int]endpoint.Code{
 		0:                              endpoint.CodeUnavailable,
 		http.StatusUnauthorized:        endpoint.CodeAuthenticationFailed,
@@ -226,7 +234,7 @@ func TestRoleCheckFailsClosed(t *testing.T) {
 		http.StatusServiceUnavailable:  endpoint.CodeUnavailable,
 	} {
 		for name, remove := range removers() {
-			bubble(t, http.StatusText(status)+"/"+name, func(t *testing.T) {
+			addBubble(cases, http.StatusText(status)+"/"+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				fleet := fleetOf(t, w.Spec)
 				finish(t, w.Client, fleet)
@@ -240,6 +248,7 @@ func TestRoleCheckFailsClosed(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // An endpoint was accepted a moment ago, and TiDB Cloud's list does not show that yet. A Disconnect
@@ -264,6 +273,7 @@ func TestReadOnlyKeyDeletesNothingWhileTheListLags(t *testing.T) {
 // other time, it must check the key before it creates a private endpoint that it cannot register.
 func TestReadOnlyKeyCreatesNothingAfterWaitingForADeletion(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, prepare := range map[string]func(testbed){
 		"nothing is being deleted": func(testbed) {},
 		"TiDB Cloud is deleting the registration": func(w testbed) {
@@ -279,7 +289,7 @@ func TestReadOnlyKeyCreatesNothingAfterWaitingForADeletion(t *testing.T) {
 			check(w.t, err)
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			prepare(w)
 			_, err := w.client(w.Simulator.AddAPIKey(simulator.RoleProjectViewer, w.Simulator.Account().ProjectID)).Connect(t.Context(), w.Spec, nil)
@@ -289,6 +299,7 @@ func TestReadOnlyKeyCreatesNothingAfterWaitingForADeletion(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // Disconnect deletes the registration of a rejected endpoint. The response is lost, the retry gets 403,
@@ -340,8 +351,9 @@ func TestFleetWithAReadersKeyCutsNothing(t *testing.T) {
 // works, so it must not be deleted, and the removal must not succeed while the registration remains.
 func TestRemovalKeepsAWorkingEndpointOfAClusterThatBecomesInvisible(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"Delete", "Disconnect"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
 			check(t, err)
@@ -358,13 +370,15 @@ func TestRemovalKeepsAWorkingEndpointOfAClusterThatBecomesInvisible(t *testing.T
 			w.wantWorking(seen)
 		})
 	}
+	cases.Run()
 }
 
 // Azure fails the first deletion of a removal, which then continues with the API key of another
 // organization. That key cannot see the cluster, so the working endpoint is kept and the removal fails.
 func TestResumedRemovalKeepsAWorkingEndpointOfAHiddenCluster(t *testing.T) {
 	t.Parallel()
-	bubble(t, "ReconcileDisconnect", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "ReconcileDisconnect", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		state := w.reconciled(w.Spec, "")
 		seen := w.connect(w.Spec)
@@ -379,7 +393,7 @@ func TestResumedRemovalKeepsAWorkingEndpointOfAHiddenCluster(t *testing.T) {
 		wantCode(t, err, endpoint.CodeMismatch)
 		w.wantWorking(seen)
 	})
-	bubble(t, "Fleet", func(t *testing.T) {
+	addBubble(cases, "Fleet", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
@@ -391,6 +405,7 @@ func TestResumedRemovalKeepsAWorkingEndpointOfAHiddenCluster(t *testing.T) {
 		w.wantWorking(seen)
 		wantMembers(t, fleet, "tidb: removing Mismatch")
 	})
+	cases.Run()
 }
 
 // An endpoint is accepted and rejected at once, and TiDB Cloud does not list it yet. A read-only API key
@@ -486,11 +501,13 @@ func TestFinalizerWarnsAboutEachDeniedEndpoint(t *testing.T) {
 // Audit may not read the endpoint that has the IP address, so it cannot rule out that the old host name works.
 func TestAuditSparesAHostNameOfAnUnreadableEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]hostNameTest{
 		"connected":        {before: connectAndWait, code: endpoint.CodePermissionDenied, findings: "tidb: NoPrivateEndpoint"},
 		"not accepted yet": {before: createAndWait, after: connectAndWait, findings: "tidb: NoPrivateEndpoint"},
 	} {
 		test.otherResourceGroup, test.faults = true, testbed.unreadable
-		bubble(t, name, test.run)
+		addBubble(cases, name, test.run)
 	}
+	cases.Run()
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -20,12 +21,13 @@ import (
 // wrong response must not make the registration safe to delete.
 func TestAuditSparesAHostNameAfterOneIncompleteSecondList(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, change := range map[string]func(map[string]any){
 		"no host name":    func(c map[string]any) { delete(c, "host") },
 		"no address":      func(c map[string]any) { delete(c, "privateIpAddress") },
 		"another address": func(c map[string]any) { c["privateIpAddress"] = "10.0.0.99" },
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 			old, renamed := w.leaveRegistration()
 			w.connect(renamed)
@@ -49,6 +51,7 @@ func TestAuditSparesAHostNameAfterOneIncompleteSecondList(t *testing.T) {
 			w.wantHostNameKept(audit, old)
 		})
 	}
+	cases.Run()
 }
 
 // One response about the endpoint service has a wrong resource ID. The audit must not call the
@@ -69,12 +72,13 @@ func TestAuditSparesAWorkingEndpointAfterOneWrongServiceRead(t *testing.T) {
 // from the audit, which must not advise deleting the endpoint in Azure alone, because its registration would remain.
 func TestAuditRereadsTheRegistrationOfADeadEndpointWithoutACluster(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, findings := range map[string]string{
 		"one empty list":            "tidb: Dead",
 		"one denied list":           "tidb: Dead",
 		"one service without an ID": "tidb: Dead, safe in azure, safe in tidbcloud",
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			other, _ := w.another(simulator.Cluster{})
 			registration := w.connect(w.Spec).Connection.ID
@@ -100,6 +104,7 @@ func TestAuditRereadsTheRegistrationOfADeadEndpointWithoutACluster(t *testing.T)
 			}
 		})
 	}
+	cases.Run()
 }
 
 // The first reads of an audit miss a working endpoint in Azure, and show a wrong resource ID for its service. Every
@@ -141,8 +146,9 @@ func TestAuditKeepsTheRegistrationOfADeadEndpointAfterOneWrongServiceID(t *testi
 
 // Azure accepts the deletion of a rejected endpoint and then fails it. One read misses the endpoint.
 func TestFailedDeletionAndOneMissedRead(t *testing.T) {
+	cases := testsize.Table(t)
 	for name, finish := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"saved": finishSaved, "finalizer": nil} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -166,6 +172,7 @@ func TestFailedDeletionAndOneMissedRead(t *testing.T) {
 			wantNoMembers(t, fleet)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint is accepted in the console while TiDB Cloud's reads lag by a minute. Unregister sees its Pending
@@ -173,8 +180,9 @@ func TestFailedDeletionAndOneMissedRead(t *testing.T) {
 // that confirmation with success.
 func TestUnregisterKeepsConfirmingAfterOneMissedRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, skip := range []int{0, 1, 3} {
-		bubble(t, fmt.Sprint("read ", skip+1), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("read ", skip+1), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: time.Minute, Steady: true}})
 			created := w.createInAzure(w.Spec, w.ServiceID)
 			ep := w.handle(w.Client)
@@ -187,6 +195,7 @@ func TestUnregisterKeepsConfirmingAfterOneMissedRead(t *testing.T) {
 			w.wantClouds("tidb: Disconnected")
 		})
 	}
+	cases.Run()
 }
 
 // The read that ends a creation omits the subnet. Nobody has reused the name, so Accept must accept the endpoint
@@ -325,7 +334,8 @@ func TestErrorDuringAnOutageAndOneMissedReadClaimsNoDeletion(t *testing.T) {
 			w.t.Errorf("the private endpoint remains, but the error says: %v", err)
 		}
 	}
-	bubble(t, "throttled before the deletion of a working endpoint", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "throttled before the deletion of a working endpoint", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		w.connect(w.Spec)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -336,7 +346,7 @@ func TestErrorDuringAnOutageAndOneMissedReadClaimsNoDeletion(t *testing.T) {
 		})
 		wantNoClaim(w, endpoint.CodeRateLimited, "tidb: Approved ACTIVE", w.process(validation, w.on(toTiDB, gets, validation.hasFired).respond(retryAfter(30))).Disconnect(ctx, w.Spec, nil))
 	})
-	bubble(t, "failing unregistration of a rejected endpoint", func(t *testing.T) {
+	addBubble(cases, "failing unregistration of a rejected endpoint", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		w.connect(w.Spec)
 		w.reject(w.Spec)
@@ -351,6 +361,7 @@ func TestErrorDuringAnOutageAndOneMissedReadClaimsNoDeletion(t *testing.T) {
 		})
 		wantNoClaim(w, endpoint.CodeCanceled, "tidb: Rejected ACTIVE", w.process(deletion, missed).Disconnect(ctx, w.Spec, nil))
 	})
+	cases.Run()
 }
 
 // Unregister follows Accept while TiDB Cloud's reads lag, so its first list omits the registration. A proxy
@@ -372,8 +383,9 @@ func TestProxyDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
 // the endpoint, and a proxy then responds instead of Azure. Those responses must not confirm the stale read.
 func TestProxyDoesNotConfirmThatADeletedEndpointIsReady(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"WaitUntilActive", "Accept", "CreateEndpoint"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			stale := w.rememberReady()
@@ -396,6 +408,7 @@ func TestProxyDoesNotConfirmThatADeletedEndpointIsReady(t *testing.T) {
 			w.wantClouds("tidb: ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A client has connected an endpoint, which Terraform later re-creates at the same address. When the client
@@ -403,8 +416,9 @@ func TestProxyDoesNotConfirmThatADeletedEndpointIsReady(t *testing.T) {
 // it must keep the new endpoint and register it.
 func TestIncompleteListDoesNotEraseTheRememberedInterface(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, omissions := range map[string]int{"complete lists": 0, "one incomplete list": 1} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, incomplete := w.Spec, w.emptyList().later()
 			spec.MaxReplacements = 1
@@ -422,6 +436,7 @@ func TestIncompleteListDoesNotEraseTheRememberedInterface(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Azure wrongly reports a working endpoint as not found for 90 seconds, starting with the request to
@@ -447,6 +462,7 @@ func TestDeletionThatAzureRejectsAsNotFoundIsConfirmed(t *testing.T) {
 // list that omits the new registration. It must not report success while that registration remains.
 func TestContinuedDisconnectFindsANewRegistrationAfterOneIncompleteList(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		incomplete bool
 		code       endpoint.Code
@@ -455,7 +471,7 @@ func TestContinuedDisconnectFindsANewRegistrationAfterOneIncompleteList(t *testi
 		"complete lists":      {},
 		"one incomplete list": {true, endpoint.CodeChangeNotApplied, "tidb: ACTIVE"},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			incomplete := w.emptyList().later()
@@ -477,14 +493,16 @@ func TestContinuedDisconnectFindsANewRegistrationAfterOneIncompleteList(t *testi
 			w.wantClouds(test.clouds)
 		})
 	}
+	cases.Run()
 }
 
 // A failed update leaves a working endpoint in the provisioning state Failed. A repair might interrupt
 // it, so neither CreateEndpoint nor a Connect with one incorrect list may send one.
 func TestWorkingEndpointIsNotRepaired(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, call := range []string{"CreateEndpoint", "Connect"} {
-		bubble(t, call, func(t *testing.T) {
+		addBubble(cases, call, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no luck"))
@@ -510,6 +528,7 @@ func TestWorkingEndpointIsNotRepaired(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // One wrong response must not hide the endpoint through which an old host name works, or is about to work.
@@ -522,6 +541,7 @@ func TestAuditSparesAHostNameAfterOneWrongResponse(t *testing.T) {
 	incompleteRead := func(w testbed, spec endpoint.Spec) []*fault {
 		return []*fault{w.on(readsEndpoint(spec)).once().omit(connection)}
 	}
+	cases := testsize.Table(t)
 	for name, test := range map[string]hostNameTest{
 		"wrong service ID": {before: connectAndWait, faults: wrongService, findings: "renamed: NoPrivateEndpoint; renamed: NotRegistered; tidb: NoPrivateEndpoint"},
 		"wrong service ID, not accepted yet": {
@@ -551,16 +571,18 @@ func TestAuditSparesAHostNameAfterOneWrongResponse(t *testing.T) {
 			findings: "tidb: NoPrivateEndpoint",
 		},
 	} {
-		bubble(t, name, test.run)
+		addBubble(cases, name, test.run)
 	}
+	cases.Run()
 }
 
 // A new endpoint is disconnected just after its acceptance, while TiDB Cloud's reads lag by 90 seconds. The last
 // reads of the confirmation wrongly get a 404. They list nothing, so they do not confirm that there is no registration.
 func TestNotFoundDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for resource, duration := range map[string]time.Duration{"privateLinkService": 0, "privateEndpointConnections": 40 * time.Second} {
-		bubble(t, resource, func(t *testing.T) {
+		addBubble(cases, resource, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 90 * time.Second, Steady: true}})
 			w.register(w.Spec, w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress)
 			done := make(chan error, 1)
@@ -574,4 +596,5 @@ func TestNotFoundDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -18,6 +19,7 @@ import (
 // Every response is correct, so the old registration must not be safe to delete.
 func TestAuditSparesAHostNameThatWorksThroughANewNodeGroup(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, tc := range map[string]struct {
 		lead                time.Duration // from the addition to the audit; if zero, the audit starts first
 		throttled, interval time.Duration
@@ -26,7 +28,7 @@ func TestAuditSparesAHostNameThatWorksThroughANewNodeGroup(t *testing.T) {
 		"the node group is added during the audit": {interval: 15 * time.Minute},
 		"Azure throttles the first list":           {lead: 7 * time.Minute, throttled: 8 * time.Minute},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 			old, renamed := w.leaveRegistration()
 			connected := make(chan error, 1)
@@ -47,6 +49,7 @@ func TestAuditSparesAHostNameThatWorksThroughANewNodeGroup(t *testing.T) {
 			w.wantHostNameKept(audit, old)
 		})
 	}
+	cases.Run()
 }
 
 // During a long audit, another team connects an endpoint that gets the IP address of a leftover registration, so
@@ -55,9 +58,10 @@ func TestAuditSparesAHostNameThatWorksThroughANewNodeGroup(t *testing.T) {
 // of the cluster has the new endpoint.
 func TestAuditSparesAHostNameThatAnUnreadableEndpointRevivesDuringTheAudit(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, otherGroup := range []bool{false, true} {
 		for _, throttled := range []bool{false, true} {
-			bubble(t, fmt.Sprint("other node group ", otherGroup, ", throttled ", throttled), func(t *testing.T) {
+			addBubble(cases, fmt.Sprint("other node group ", otherGroup, ", throttled ", throttled), func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 				old, theirs := w.leaveRegistration()
 				w.Simulator.AddResourceGroup("theirs", "eastus2")
@@ -94,14 +98,16 @@ func TestAuditSparesAHostNameThatAnUnreadableEndpointRevivesDuringTheAudit(t *te
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A new endpoint gets the IP address of a leftover registration, and becomes Active between the two reads of an
 // audit with a raised interval. The old host name then works again, so the leftover must not be safe to delete.
 func TestAuditSparesAHostNameThatWorksAgainAtTheSecondRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, exists := range map[string]bool{"created before the audit": true, "created during the audit": false} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 			old, renamed := w.leaveRegistration()
 			if exists {
@@ -120,12 +126,14 @@ func TestAuditSparesAHostNameThatWorksAgainAtTheSecondRead(t *testing.T) {
 			check(t, <-connected)
 		})
 	}
+	cases.Run()
 }
 
 // Another endpoint has the IP address of a leftover registration, and TiDB Cloud does not show that address
 // when Audit reads it. Only Azure can show that the old host name works, or is about to work again.
 func TestAuditSparesAHostNameWhoseNewUserOnlyAzureShows(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, tc := range map[string]struct{ before, during, after func(testbed, endpoint.Spec) }{
 		"not accepted yet": {
 			before: func(w testbed, spec endpoint.Spec) { w.createInAzure(spec, w.ServiceID) },
@@ -139,7 +147,7 @@ func TestAuditSparesAHostNameWhoseNewUserOnlyAzureShows(t *testing.T) {
 			before: func(w testbed, spec endpoint.Spec) { w.createInAzure(spec, w.ServiceID); w.register(spec, "10.0.0.99") },
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 			old, renamed := w.leaveRegistration()
 			do := func(step func(testbed, endpoint.Spec)) {
@@ -158,6 +166,7 @@ func TestAuditSparesAHostNameWhoseNewUserOnlyAzureShows(t *testing.T) {
 			w.wantHostNameKept(audit, old)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint was re-created at another IP address and then rejected, and its old registration remains. The old
@@ -165,8 +174,9 @@ func TestAuditSparesAHostNameWhoseNewUserOnlyAzureShows(t *testing.T) {
 // wrong one. Whether or not the audit includes that cluster, the old host name must not be safe to delete.
 func TestAuditSparesAHostNameOfAClusterOutsideItsScope(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, inScope := range []bool{true, false} {
-		bubble(t, fmt.Sprint("in scope ", inScope), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("in scope ", inScope), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: pipeBackend})
 			old, renamed := w.leaveRegistration()
 			w.createInAzure(renamed, w.ServiceID)
@@ -184,6 +194,7 @@ func TestAuditSparesAHostNameOfAClusterOutsideItsScope(t *testing.T) {
 			w.wantHostNameKept(audit, old)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint was moved to a second cluster and has left a registration with the first. The second cluster is then
@@ -256,11 +267,12 @@ func TestAuditSparesTheEndpointOfAnotherProject(t *testing.T) {
 // must not call the working endpoint or its registration safe to delete.
 func TestAuditSparesAWorkingEndpointWithAnAlias(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for left, findings := range map[string]string{
 		"FAILED": "tidb: NoPrivateEndpoint, safe in tidbcloud",
 		"ACTIVE": "tidb: NoPrivateEndpoint",
 	} {
-		bubble(t, left, func(t *testing.T) {
+		addBubble(cases, left, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			if left == "FAILED" {
 				check(t, w.Simulator.FailNextAcceptance(w.Spec.NodeGroup.Cluster, "no"))
@@ -290,14 +302,16 @@ func TestAuditSparesAWorkingEndpointWithAnAlias(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // A private endpoint was deleted in Azure alone, and its name was
 // used for a second cluster. An audit must find each registration of its clusters that has no endpoint.
 func TestAuditFindsEachRegistrationThatIsLeft(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"the second cluster is not audited", "the second endpoint is deleted too"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			left := []endpoint.Connection{w.connect(w.Spec).Connection}
 			w.deleteInAzure(w.Spec.EndpointID)
@@ -316,12 +330,14 @@ func TestAuditFindsEachRegistrationThatIsLeft(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // TestLeftoverRegistrationDoesNotClaimAnAlias for Audit: two services have the same name.
 func TestAuditSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
+	cases := testsize.Table(t)
 	for _, both := range []bool{false, true} {
-		bubble(t, fmt.Sprint("both clusters audited ", both), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("both clusters audited ", both), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			first := w.alias(w.ServiceID.String())
 			second, ids := w.another(simulator.Cluster{})
@@ -342,6 +358,7 @@ func TestAuditSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 			w.wantWorking(working)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint was moved to a second cluster and has left a registration with the first. Another endpoint in its
@@ -387,6 +404,7 @@ func TestAuditReportsADisconnectedEndpointWithAnAlias(t *testing.T) {
 // Applications still use the host name of a leftover registration if another endpoint has its IP address.
 func TestAuditSparesAWorkingHostName(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]hostNameTest{
 		"same node group":                 {before: connectAndWait, findings: "tidb: NoPrivateEndpoint"},
 		"another node group":              {otherNodeGroup: true, before: connectAndWait, findings: "tidb: NoPrivateEndpoint"},
@@ -402,6 +420,7 @@ func TestAuditSparesAWorkingHostName(t *testing.T) {
 			findings: "tidb: Dead, safe in azure; tidb: Duplicate, safe in azure",
 		},
 	} {
-		bubble(t, name, test.run)
+		addBubble(cases, name, test.run)
 	}
+	cases.Run()
 }

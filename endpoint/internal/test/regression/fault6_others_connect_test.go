@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -92,6 +93,7 @@ func TestNewEndpointOfTerraformKeepsItsTags(t *testing.T) {
 // describe the endpoint, so Connect must report ErrMismatch and neither repair nor replace it.
 func TestRepairSparesANeighborWhoseAddressCannotBeRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, c := range map[string]struct {
 		denied       bool
 		misses       bool
@@ -103,7 +105,7 @@ func TestRepairSparesANeighborWhoseAddressCannotBeRead(t *testing.T) {
 		"one read misses the interface":                       {misses: true},
 		"one read misses the interface, with replacements":    {misses: true, replacements: 1},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			theirs := w.endpointWithAFailedUpdate()
 			registration := w.register(w.Spec, theirs.PrivateIPAddress)
@@ -131,6 +133,7 @@ func TestRepairSparesANeighborWhoseAddressCannotBeRead(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Connect uses its only replacement to delete a failed endpoint, and a gateway reports a timeout for that
@@ -138,8 +141,9 @@ func TestRepairSparesANeighborWhoseAddressCannotBeRead(t *testing.T) {
 // a second endpoint.
 func TestLostDeletionCountsAsAReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.failAcceptance()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
@@ -167,6 +171,7 @@ func TestLostDeletionCountsAsAReplacement(t *testing.T) {
 			w.wantClouds("tidb: Approved FAILED")
 		})
 	}
+	cases.Run()
 }
 
 // Connect uses its only replacement to delete a rejected endpoint, and the response takes 50 seconds.
@@ -174,8 +179,9 @@ func TestLostDeletionCountsAsAReplacement(t *testing.T) {
 // second endpoint and report ErrUnusable, whether or not the response is a gateway's timeout.
 func TestRejectedSuccessorNeedsAnotherReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.MaxReplacements = 1
@@ -200,6 +206,7 @@ func TestRejectedSuccessorNeedsAnotherReplacement(t *testing.T) {
 			w.wantClouds("tidb: Rejected DISCOVERED")
 		})
 	}
+	cases.Run()
 }
 
 // Terraform has re-created an endpoint at another address, and Connect uses its only replacement to delete the
@@ -228,8 +235,9 @@ func TestRejectionDuringAnUnregistrationNeedsAnotherReplacement(t *testing.T) {
 // acceptance fails. Connect must keep the endpoint and report ErrUnusable, as it does after its own acceptance.
 func TestReplacementEndsWhenSomebodyElseAcceptsTheEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, byHand := range map[string]bool{"Connect accepts": false, "the console accepts": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
 			spec, old, _ := w.recreateAtAnotherAddress()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
@@ -241,6 +249,7 @@ func TestReplacementEndsWhenSomebodyElseAcceptsTheEndpoint(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // A FAILED registration has outlived its endpoint by an hour. Terraform starts to create the endpoint again,
@@ -249,12 +258,13 @@ func TestReplacementEndsWhenSomebodyElseAcceptsTheEndpoint(t *testing.T) {
 // endpoint is newer than the registration, so Connect must keep the endpoint and register it.
 func TestReplacementKeepsASuccessorWhoseInterfaceAppearsLate(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, c := range map[string]struct{ creation, lag time.Duration }{
 		"usual creation, short lag": {20 * time.Second, 60 * time.Second},
 		"usual creation, long lag":  {20 * time.Second, 110 * time.Second},
 		"slow creation, short lag":  {90 * time.Second, 45 * time.Second},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Durations: simulator.Durations{PrivateEndpoint: c.creation}})
 			spec := w.failAcceptance()
 			w.deleteInAzure(spec.EndpointID)
@@ -272,6 +282,7 @@ func TestReplacementKeepsASuccessorWhoseInterfaceAppearsLate(t *testing.T) {
 			w.wantClouds("renamed: Pending DISCOVERED; tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Terraform re-creates the private endpoint at the same address while Connect waits or confirms a failure.
@@ -288,6 +299,7 @@ func TestReplacementKeepsAnEndpointThatIsRecreatedDuringTheCall(t *testing.T) {
 		approve = func(testbed) { time.Sleep(150 * time.Second) }
 		wait    = func(testbed) { time.Sleep(time.Hour) }
 	)
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare steps
 		delay   time.Duration
@@ -301,7 +313,7 @@ func TestReplacementKeepsAnEndpointThatIsRecreatedDuringTheCall(t *testing.T) {
 		"failed and deleted":         {steps{fail, remove, wait}, 20 * time.Second},
 		"failed and re-created":      {steps{fail, remove, create, wait}, 65 * time.Second},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			for _, step := range test.prepare {
 				step(w)
@@ -319,4 +331,5 @@ func TestReplacementKeepsAnEndpointThatIsRecreatedDuringTheCall(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -16,8 +17,9 @@ import (
 // read network interfaces, but the neighbor's registration shows that address, so its endpoint must stay.
 func TestDisconnectOfALeftoverSparesANeighborWithAnotherAddress(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for delay := time.Duration(0); delay <= 90*time.Second; delay += 45 * time.Second {
-		bubble(t, fmt.Sprint("the neighbor starts after ", delay), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("the neighbor starts after ", delay), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.PrivateIPAddress = "10.0.0.50"
@@ -37,6 +39,7 @@ func TestDisconnectOfALeftoverSparesANeighborWithAnotherAddress(t *testing.T) {
 			w.wantWorking(theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A neighbor reuses a name that has long been free, with another IP address, and replaces the leftover
@@ -101,6 +104,7 @@ func TestLeftoverDoesNotProveTheAddressOfARejectedEndpoint(t *testing.T) {
 // A member that was rejected has never owned the endpoint of its name, whichever property differs.
 func TestRemoveLeavesANeighborsEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for property, change := range map[string]func(testbed, *endpoint.Spec){
 		"subnet": func(w testbed, spec *endpoint.Spec) {
 			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
@@ -110,7 +114,7 @@ func TestRemoveLeavesANeighborsEndpoint(t *testing.T) {
 		"cluster":    func(w testbed, spec *endpoint.Spec) { *spec, _ = w.another(simulator.Cluster{}) },
 	} {
 		for name, remove := range removers() {
-			bubble(t, property+"/"+name, func(t *testing.T) {
+			addBubble(cases, property+"/"+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				theirs, ours := w.connect(w.Spec), w.Spec
 				change(w, &ours)
@@ -125,6 +129,7 @@ func TestRemoveLeavesANeighborsEndpoint(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // An endpoint was deleted in the portal, which leaves its
@@ -283,8 +288,9 @@ func TestReadsOfADiscoveredEndpointConfirmNothingAboutItsSuccessor(t *testing.T)
 // Our endpoint was deleted in Azure, and its registration is left. Another team has created an endpoint
 // with the same name and another address. Our role may not read network interfaces.
 func TestLeftoverRegistrationDoesNotProveTheAddress(t *testing.T) {
+	cases := testsize.Table(t)
 	for _, verb := range []string{"Disconnect", "Remove"} {
-		bubble(t, verb, func(t *testing.T) {
+		addBubble(cases, verb, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			ours, client := w.Spec, w.withoutInterfaces()
 			ours.PrivateIPAddress = "10.0.0.99"
@@ -308,6 +314,7 @@ func TestLeftoverRegistrationDoesNotProveTheAddress(t *testing.T) {
 			w.wantClouds("tidb: Pending ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Two endpoint services have the same name, and the first has a leftover registration. An endpoint
@@ -324,7 +331,8 @@ func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 		w.createInAzure(second, alias)
 		return w, w.clientSeeing(first.Name, alias.Name), second
 	}
-	bubble(t, "Delete of a working endpoint", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "Delete of a working endpoint", func(t *testing.T) {
 		w, client, second := setUp(t)
 		working := w.connect(second)
 		err := w.handle(client).Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
@@ -333,7 +341,7 @@ func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 		}
 		w.wantClouds("tidb: Approved ACTIVE ACTIVE")
 	})
-	bubble(t, "Disconnect during the acceptance", func(t *testing.T) {
+	addBubble(cases, "Disconnect during the acceptance", func(t *testing.T) {
 		w, client, second := setUp(t)
 		w.callUntil((*endpoint.Client).Reconcile, second, "", endpoint.ActionAccept)
 		err := client.Disconnect(t.Context(), w.Spec, nil)
@@ -342,6 +350,7 @@ func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 		}
 		w.wantClouds("tidb: Approved ACTIVE ACTIVE")
 	})
+	cases.Run()
 }
 
 // Two clusters have services with the same name. An endpoint connects to the second by its alias, is
@@ -366,14 +375,16 @@ func TestDisconnectSparesADeadAliasOfAServiceWithTheSameName(t *testing.T) {
 // second, which TiDB Cloud does not list yet. Disconnect of a leftover at the first must spare it.
 func TestDisconnectSparesAnAliasWhoseRegistrationIsNotListedYet(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, lag := range []time.Duration{0, 30 * time.Second} {
-		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("lag ", lag), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: true}})
 			client := w.aliasOverALeftover()
 			wantCode(t, client.Disconnect(t.Context(), w.Spec, nil), endpoint.CodeMismatch)
 			w.wantClouds("tidb: Approved FAILED ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Two endpoint services have the same name, and the first has a leftover registration. Another team's
@@ -437,8 +448,9 @@ func TestDisconnectOfALeftoverSparesAnApprovedAliasWithTheSameAddress(t *testing
 // The spec names a cluster whose service is still being created, and the endpoint is another cluster's.
 func TestRemovalForANewClusterLeavesAnothersDeadEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, remove := range removers() {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			w.reject(w.Spec)
@@ -448,6 +460,7 @@ func TestRemovalForANewClusterLeavesAnothersDeadEndpoint(t *testing.T) {
 			w.wantClouds("tidb: Rejected ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The role may not read network interfaces, so the address of the neighbor's endpoint cannot be read.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -114,8 +115,9 @@ func TestFreedAddressDoesNotRepeatARejectedRemoval(t *testing.T) {
 // if the member has no registration left.
 func TestRejectedRemovalWithALeftoverSparesANeighborThatChangesItsCluster(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, saved := range map[string]bool{"in memory": false, "saved": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			checkForADay := func() {
@@ -150,6 +152,7 @@ func TestRejectedRemovalWithALeftoverSparesANeighborThatChangesItsCluster(t *tes
 			wantMembers(t, fleet, "tidb: removing Mismatch")
 		})
 	}
+	cases.Run()
 }
 
 // A member never matched, because a neighbor's endpoint has its name, so its removal fails. The neighbor
@@ -225,8 +228,9 @@ func TestSavedFleetRegistersThePresentAddress(t *testing.T) {
 // saved fleet holds the old network interface too, so it must do the same in another process.
 func TestSavedFleetRegistersANewEndpointAtTheOldAddress(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"same process", "new process"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.Spec.MaxReplacements = 1
 			fleet, client := fleetOf(t, w.Spec), w.Client
@@ -242,13 +246,15 @@ func TestSavedFleetRegistersANewEndpointAtTheOldAddress(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A removal has deleted an endpoint that was never registered. A neighbor uses the free name in
 // another subnet. One outdated read of Azure must not cost the neighbor its registration.
 func TestRemovalSparesANeighborsRegistration(t *testing.T) {
 	t.Parallel()
-	bubble(t, "fleet and one wrong response", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "fleet and one wrong response", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		fleet, neighbor := fleetOf(t, w.Spec), w.Spec
 		neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
@@ -266,7 +272,7 @@ func TestRemovalSparesANeighborsRegistration(t *testing.T) {
 	})
 	// After 100 seconds, Disconnect has already finished.
 	for after, want := range map[time.Duration]endpoint.Code{15 * time.Second: endpoint.CodeMismatch, 100 * time.Second: ""} {
-		bubble(t, fmt.Sprint("Disconnect and lag ", after), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("Disconnect and lag ", after), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: 60 * time.Second, Steady: true}})
 			neighbor := w.Spec
 			neighbor.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
@@ -286,6 +292,7 @@ func TestRemovalSparesANeighborsRegistration(t *testing.T) {
 			w.wantActive(theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A removal has deleted an unregistered endpoint, and then its process is down for 20 minutes. A neighbor

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -40,8 +41,9 @@ func TestConnectionStringAfterHalfARead(t *testing.T) {
 // reject the other team's connection.
 func TestUnregisterSparesADiscoveredNeighbor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"one read misses it", "reads lag"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			ep, theirs := w.disconnectedHandle()
 			if name == "reads lag" {
@@ -63,6 +65,7 @@ func TestUnregisterSparesADiscoveredNeighbor(t *testing.T) {
 			w.wantClouds("tidb: Pending DISCOVERED")
 		})
 	}
+	cases.Run()
 }
 
 // An Endpoint is obtained for a registration whose private endpoint is gone. Another team then creates an
@@ -202,8 +205,9 @@ func TestDeleteSparesAnEndpointThatItHasSeenAtAnotherCluster(t *testing.T) {
 // The caller has never had an endpoint in that subnet, so a repeated removal must spare the working connection.
 func TestHandleOfALeftoverAdoptsNoSubnetFromAnotherCluster(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, method := range []string{"Unregister", "Delete"} {
-		bubble(t, method, func(t *testing.T) {
+		addBubble(cases, method, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			w.deleteInAzure(w.Spec.EndpointID)
@@ -221,6 +225,7 @@ func TestHandleOfALeftoverAdoptsNoSubnetFromAnotherCluster(t *testing.T) {
 			w.wantWorking(seen)
 		})
 	}
+	cases.Run()
 }
 
 // Another team has just registered an endpoint with the name of a disconnected one, and Azure's reads lag
@@ -297,8 +302,9 @@ func TestUnregisterSparesANeighborWhileAzureShowsThePredecessor(t *testing.T) {
 // address. Azure's reads still show the old endpoint. Unregister must spare the new registration.
 func TestUnregisterWithoutAKnownRegistrationSparesANeighborWhileAzureLags(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"refreshed after Unregister", "never accepted"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			var ep *endpoint.Endpoint
 			if name == "never accepted" {
@@ -323,12 +329,14 @@ func TestUnregisterWithoutAKnownRegistrationSparesANeighborWhileAzureLags(t *tes
 			w.wantActive(registration)
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint is removed, and an hour later another team uses its name in another subnet. However the
 // first team obtained its Endpoint, every method reports the mismatch and changes nothing.
 func TestOldHandleSparesANeighbor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		obtain       func(testbed) (*endpoint.Endpoint, endpoint.Spec)
 		leftover     bool // only a registration exists, which the Endpoint unregisters
@@ -368,7 +376,7 @@ func TestOldHandleSparesANeighbor(t *testing.T) {
 		}},
 	} {
 		for _, method := range []string{"Accept", "WaitUntilActive", "Unregister", "Delete"} {
-			bubble(t, name+"/"+method, func(t *testing.T) {
+			addBubble(cases, name+"/"+method, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{Record: true})
 				ep, spec := test.obtain(w)
 				switch {
@@ -404,17 +412,19 @@ func TestOldHandleSparesANeighbor(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Disconnect deletes only the private endpoint, and its name and IP address are then used for another
 // cluster. The old Endpoint must not become ready again or give a connection string.
 func TestOldHandleRejectsAnEndpointOfAnotherCluster(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, obtain := range map[string]func(testbed) (*endpoint.Endpoint, endpoint.Spec){
 		"Connect": testbed.connectedHandle, "service that was being created": testbed.earlyHandle,
 	} {
 		for method, code := range map[string]endpoint.Code{"Refresh": "", "WaitUntilActive": endpoint.CodeMismatch} {
-			bubble(t, name+"/"+method, func(t *testing.T) {
+			addBubble(cases, name+"/"+method, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				ep, spec := obtain(w)
 				w.disconnectHalfway(w.Client, spec)
@@ -427,6 +437,7 @@ func TestOldHandleRejectsAnEndpointOfAnotherCluster(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A private endpoint was re-created after it was registered, so the caller unregisters it in order to accept
@@ -434,6 +445,7 @@ func TestOldHandleRejectsAnEndpointOfAnotherCluster(t *testing.T) {
 // whose deletion would disconnect that endpoint permanently.
 func TestResumedUnregisterSparesTheRecreatedEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		pause   time.Duration
 		refresh bool
@@ -442,7 +454,7 @@ func TestResumedUnregisterSparesTheRecreatedEndpoint(t *testing.T) {
 		"ten minutes later":              {pause: 10 * time.Minute},
 		"refreshed before the discovery": {pause: time.Minute, refresh: true},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.leaveRegistration()
 			createAndWait(w, w.Spec)
@@ -460,4 +472,5 @@ func TestResumedUnregisterSparesTheRecreatedEndpoint(t *testing.T) {
 			w.wantClouds("tidb: Pending DISCOVERED")
 		})
 	}
+	cases.Run()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -80,8 +81,9 @@ func TestTagUpdateDoesNotUndoAHandover(t *testing.T) {
 // tag when the deletion is sent, so it must not be deleted.
 func TestPruningSparesAnEndpointThatWasHandedOver(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, how := range []string{"TiDB Cloud throttles the deletion", "one read misses the endpoint"} {
-		bubble(t, how, func(t *testing.T) {
+		addBubble(cases, how, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			specs, _ := several(w.Spec, 2)
 			w.applyFile(specs[0])
@@ -106,6 +108,7 @@ func TestPruningSparesAnEndpointThatWasHandedOver(t *testing.T) {
 			w.wantClouds("pe-0: Approved ACTIVE; pe-1: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint was deleted in Azure, and its entry then moved to another cluster. Deleting the fleet

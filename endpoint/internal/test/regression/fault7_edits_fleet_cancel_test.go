@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -40,8 +41,9 @@ func TestSecondCanceledRemovalDeletesNothing(t *testing.T) {
 // Terraform replaces a member's endpoint. A removal is canceled before any step.
 func TestCanceledRemovalSparesTerraformsEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"seen missing", "restart"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			fleet := fleetOf(t, spec)
@@ -70,6 +72,7 @@ func TestCanceledRemovalSparesTerraformsEndpoint(t *testing.T) {
 			w.wantClouds("tidb: Pending ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Remove and Set come before any step. The new spec also names the address that the endpoint has.
@@ -101,7 +104,8 @@ func TestLostDeletionSurvivesAStaleRead(t *testing.T) {
 		stepOnce(t, w.Client, fleet)
 		return w, fleet
 	}
-	bubble(t, "Release", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "Release", func(t *testing.T) {
 		w, fleet := start(t)
 		wantReleaseIgnored(t, fleet, w.Spec.EndpointID)
 		finishSaved(t, w.Client, fleet)
@@ -109,7 +113,7 @@ func TestLostDeletionSurvivesAStaleRead(t *testing.T) {
 		wantNoMembers(t, fleet)
 		w.wantNothingLeft()
 	})
-	bubble(t, "Set", func(t *testing.T) {
+	addBubble(cases, "Set", func(t *testing.T) {
 		w, fleet := start(t)
 		check(t, fleet.Set(w.Spec))
 		finishSaved(t, w.Client, fleet)
@@ -118,14 +122,16 @@ func TestLostDeletionSurvivesAStaleRead(t *testing.T) {
 		w.wantWorking(m.Endpoint)
 		wantMembers(t, fleet, "tidb: ready")
 	})
+	cases.Run()
 }
 
 // A removal deletes the private endpoint and fails to delete the registration. Somebody creates the
 // endpoint again, and then the caller sets the spec again.
 func TestHalfFinishedRemovalContinuesAfterTheEndpointIsRecreated(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, retry := range map[string]bool{"at once": false, "after a denied retry": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -154,6 +160,7 @@ func TestHalfFinishedRemovalContinuesAfterTheEndpointIsRecreated(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A lock stops a removal. The retry deletes the endpoint, and a crash loses that step. The next process
@@ -334,8 +341,9 @@ func TestLostCreationDoesNotCountAsADeletion(t *testing.T) {
 // A removal is canceled before any step. Saving the fleet in between must not change the outcome.
 func TestCanceledRemovalOfADeadEndpointSurvivesAReload(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, saved := range []bool{false, true} {
-		bubble(t, fmt.Sprint("saved ", saved), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("saved ", saved), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finish(t, w.Client, fleet)
@@ -350,14 +358,16 @@ func TestCanceledRemovalOfADeadEndpointSurvivesAReload(t *testing.T) {
 			w.wantClouds("tidb: Rejected ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A removal is canceled before any step, and then the spec gets another subnet. That is a mismatch,
 // and the endpoint keeps working, whether or not the fleet was saved after Remove.
 func TestChangedSpecAfterACanceledRemovalKeepsTheEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, saved := range []bool{false, true} {
-		bubble(t, fmt.Sprint("saved ", saved), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("saved ", saved), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, changed := fleetOf(t, w.Spec), w.Spec
 			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
@@ -373,19 +383,21 @@ func TestChangedSpecAfterACanceledRemovalKeepsTheEndpoint(t *testing.T) {
 			wantMembers(t, fleet, "tidb: Mismatch")
 		})
 	}
+	cases.Run()
 }
 
 // A step deletes the private endpoint, and either its result or Azure's response is lost. Set is too late to
 // cancel that removal, so the fleet must finish it and create the endpoint again.
 func TestSetAfterALostDeletion(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct{ lag, lostResponse, twice bool }{
 		"lost step":                     {},
 		"lost step while reads lag":     {lag: true},
 		"lost step, canceled twice":     {lag: true, twice: true},
 		"lost response while reads lag": {lag: true, lostResponse: true},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			fleet := fleetOf(t, w.Spec)
 			finish(t, w.Client, fleet)
@@ -419,4 +431,5 @@ func TestSetAfterALostDeletion(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }

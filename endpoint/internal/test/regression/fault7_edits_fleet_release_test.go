@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -110,8 +111,9 @@ func TestReleaseAfterRemoveDuringACleanup(t *testing.T) {
 
 // Like TestReleaseBetweenRemovalAndCleanup, but a spec is set while the removal is under way.
 func TestReleaseBetweenRemovalAndCleanupWithANextSpec(t *testing.T) {
+	cases := testsize.Table(t)
 	for name, removeAgain := range map[string]bool{"Set": false, "SetAndRemove": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -136,6 +138,7 @@ func TestReleaseBetweenRemovalAndCleanupWithANextSpec(t *testing.T) {
 			w.wantConnected(fleet, !removeAgain)
 		})
 	}
+	cases.Run()
 }
 
 // The fleet replaces a broken endpoint and has sent the first deletion. Release ignores a member whose
@@ -184,8 +187,9 @@ func TestReleaseKeepsAMemberWhoseTagsChangeDuringAReplacement(t *testing.T) {
 // deletion is still under way, so Release ignores the member.
 func TestReleaseKeepsAMemberThatIsRemovedDuringAReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, canceled := range map[string]bool{"Remove": false, "RemoveAndSet": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, spec := w.halfReplaced()
 			wantReleaseIgnored(t, fleet, spec.ID())
@@ -197,4 +201,5 @@ func TestReleaseKeepsAMemberThatIsRemovedDuringAReplacement(t *testing.T) {
 			w.wantConnected(fleet, canceled)
 		})
 	}
+	cases.Run()
 }

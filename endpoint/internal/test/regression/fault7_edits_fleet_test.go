@@ -19,8 +19,9 @@ import (
 func TestRemovalDuringAMoveLeavesNothing(t *testing.T) {
 	testsize.SkipIfShort(t)
 	t.Parallel()
+	cases := testsize.Table(t)
 	for n := range 24 {
-		bubble(t, fmt.Sprint("after step ", n), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("after step ", n), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finish(t, w.Client, fleet)
@@ -39,6 +40,7 @@ func TestRemovalDuringAMoveLeavesNothing(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // Only a registration is left. Remove and Set move the member to a node group that was just added.
@@ -64,8 +66,9 @@ func TestRemovalIsRememberedWhileTheServiceIsCreated(t *testing.T) {
 // the endpoint is deleted in Azure and the member is removed.
 func TestRemoveCleansUpAtBothClusters(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, n := range []int{1, 12} {
-		bubble(t, fmt.Sprint(n), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint(n), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -80,6 +83,7 @@ func TestRemoveCleansUpAtBothClusters(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // A removal's first read misses the endpoint. Nothing is deleted, and Set cancels the removal.
@@ -124,6 +128,7 @@ func TestMemberThatOnlyHadARegistrationMoves(t *testing.T) {
 // method before the next step.
 func TestRemovalOfARegistrationSurvivesAThirdCall(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, third := range map[string]func(*testing.T, *endpoint.Fleet, endpoint.Spec){
 		"Remove": func(_ *testing.T, fleet *endpoint.Fleet, spec endpoint.Spec) { fleet.Remove(spec.EndpointID) },
 		"Set": func(t *testing.T, fleet *endpoint.Fleet, spec endpoint.Spec) {
@@ -131,7 +136,7 @@ func TestRemovalOfARegistrationSurvivesAThirdCall(t *testing.T) {
 			check(t, fleet.Set(spec))
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			short, named := w.Spec, w.Spec
 			short.NodeGroup.ID, named.NodeGroup.ID = "", w.addNodeGroup()
@@ -152,6 +157,7 @@ func TestRemovalOfARegistrationSurvivesAThirdCall(t *testing.T) {
 			w.wantConnected(fleet, name == "Set")
 		})
 	}
+	cases.Run()
 }
 
 // A member is re-created in another subnet, and then gets its first spec back. One step still reads the
@@ -186,12 +192,13 @@ func TestRemoveAfterAStaleReadOfTheMembersPredecessor(t *testing.T) {
 // has started, Remove keeps that endpoint and reports the mismatch.
 func TestRemoveDuringACleanupStillRemovesTheCurrentSpec(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for when, want := range map[string]struct{ members, clouds string }{
 		"before the cleanup": {"tidb: removing Mismatch", "tidb: Approved ACTIVE"},
 		"during the cleanup": {},
 		"after the cleanup":  {},
 	} {
-		bubble(t, when, func(t *testing.T) {
+		addBubble(cases, when, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			moved, _ := w.another(simulator.Cluster{})
 			w.activeService(moved)
@@ -216,6 +223,7 @@ func TestRemoveDuringACleanupStillRemovesTheCurrentSpec(t *testing.T) {
 			w.wantClouds(want.clouds)
 		})
 	}
+	cases.Run()
 }
 
 // Only a registration is left. The caller calls Remove and then Set with another node group, as the
@@ -245,14 +253,16 @@ func TestRemoveThenSetDeletesTheRegistrationAtTheOtherGroup(t *testing.T) {
 			t.Errorf("the old registration is still %s", state)
 		}
 	}
-	bubble(t, "to the default group", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "to the default group", func(t *testing.T) {
 		w, short, named := start(t)
 		move(t, w, named, short, true)
 	})
-	bubble(t, "from the default group before a step", func(t *testing.T) {
+	addBubble(cases, "from the default group before a step", func(t *testing.T) {
 		w, short, named := start(t)
 		move(t, w, short, named, false)
 	})
+	cases.Run()
 }
 
 // A ready member's endpoint is deleted in Azure. The fleet creates another, but cannot delete the old
@@ -260,8 +270,9 @@ func TestRemoveThenSetDeletesTheRegistrationAtTheOtherGroup(t *testing.T) {
 // moves to another cluster. The fleet deletes the registration at the first cluster.
 func TestMoveAfterAFailedRecreationDeletesTheOldRegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, refused := range map[string]bool{"no further creation": false, "server error": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, moved := w.readyThenDeletedInAzure()
 			w.refuseUnregistrations()
@@ -277,6 +288,7 @@ func TestMoveAfterAFailedRecreationDeletesTheOldRegistration(t *testing.T) {
 			w.wantMoveAndRemoveToLeaveNothing(fleet, moved)
 		})
 	}
+	cases.Run()
 }
 
 // A fleet in memory re-creates and registers the endpoint of a member that was ready. While TiDB Cloud's
@@ -324,6 +336,7 @@ func TestMoveDeletesARegistrationThatLaggingReadsHid(t *testing.T) {
 // endpoint, and must remove it.
 func TestFleetRemovesItsEndpointAfterItsSpecHasChanged(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, change := range map[string]func(testbed, *endpoint.Spec){
 		"cluster": func(w testbed, spec *endpoint.Spec) { *spec, _ = w.another(simulator.Cluster{}) },
 		"subnet": func(w testbed, spec *endpoint.Spec) {
@@ -334,7 +347,7 @@ func TestFleetRemovesItsEndpointAfterItsSpecHasChanged(t *testing.T) {
 			time.Sleep(15 * time.Minute)
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, changed := fleetOf(t, w.Spec), w.Spec
 			finishSaved(t, w.Client, fleet)
@@ -348,6 +361,7 @@ func TestFleetRemovesItsEndpointAfterItsSpecHasChanged(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // Somebody deletes a member's private endpoint, and an
@@ -373,8 +387,9 @@ func TestFleetLeavesNoRegistrationAtItsFormerNodeGroup(t *testing.T) {
 // Whichever step that is, the member must get ready, at the latest when it is checked again.
 func TestMoveSurvivesALostStep(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for lost := range 8 {
-		bubble(t, fmt.Sprint("step ", lost), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("step ", lost), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet := fleetOf(t, w.Spec)
 			finishSaved(t, w.Client, fleet)
@@ -402,14 +417,16 @@ func TestMoveSurvivesALostStep(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The response to a creation is lost, and the spec then gets a subnet that does not exist. That error
 // comes within seconds, while Azure does not show the endpoint yet. Remove still deletes the endpoint.
 func TestQuickErrorKeepsTheClaimOfALostCreation(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, lag := range []time.Duration{0, time.Minute} {
-		bubble(t, fmt.Sprint("lag ", lag), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("lag ", lag), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			time.Sleep(time.Hour)
 			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: lag, Steady: true}))
@@ -423,14 +440,16 @@ func TestQuickErrorKeepsTheClaimOfALostCreation(t *testing.T) {
 			w.wantRemoveToDeleteEverything(fleet)
 		})
 	}
+	cases.Run()
 }
 
 // Azure has accepted a creation, and the subnet changes. A stale read causes a second creation, which
 // gets a server error. The member reports ErrMismatch, and Remove still deletes its first endpoint.
 func TestFailedSecondCreationKeepsTheMembersClaim(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, fails := range []bool{false, true} {
-		bubble(t, fmt.Sprint("server error ", fails), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("server error ", fails), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			fleet, changed := fleetOf(t, w.Spec), w.Spec
 			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
@@ -451,14 +470,16 @@ func TestFailedSecondCreationKeepsTheMembersClaim(t *testing.T) {
 			w.wantRemoveToDeleteEverything(fleet)
 		})
 	}
+	cases.Run()
 }
 
 // A creation takes effect but gets no response, and the subnet changes while Azure lags. Remove deletes
 // the member's endpoint, also if an earlier creation failed with a server error.
 func TestEarlierFailedCreationDoesNotExpireTheClaimOfALostOne(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, failedBefore := range []bool{false, true} {
-		bubble(t, fmt.Sprint("failed before ", failedBefore), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("failed before ", failedBefore), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			changed := w.Spec
 			changed.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
@@ -473,6 +494,7 @@ func TestEarlierFailedCreationDoesNotExpireTheClaimOfALostOne(t *testing.T) {
 			w.wantRemovedAfterSet(fleet, changed)
 		})
 	}
+	cases.Run()
 }
 
 // A member's endpoint is deleted in Azure. Its re-creation takes effect but gets no response, and the

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -23,7 +24,8 @@ func TestRemovalAfterAnAddressChangeAndAnUnreadInterface(t *testing.T) {
 			Kind: simulator.FaultKindRefuse, Status: http.StatusNotFound, Code: "ResourceNotFound",
 		}))
 	}
-	bubble(t, "Reconcile", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "Reconcile", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		spec := w.Spec
 		var result endpoint.Reconciliation
@@ -43,7 +45,7 @@ func TestRemovalAfterAnAddressChangeAndAnUnreadInterface(t *testing.T) {
 		w.finalize(spec, result.State)
 		w.wantNothingLeft()
 	})
-	bubble(t, "fleet", func(t *testing.T) {
+	addBubble(cases, "fleet", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		spec, fleet := w.Spec, fleetOf(t, w.Spec)
 		w.stepUntilCreating(fleet)
@@ -56,6 +58,7 @@ func TestRemovalAfterAnAddressChangeAndAnUnreadInterface(t *testing.T) {
 		w.wantNothingLeft()
 		wantNoMembers(t, fleet)
 	})
+	cases.Run()
 }
 
 // A cleanup record survives a creation whose response is lost.
@@ -96,8 +99,9 @@ func TestFinalizerWithACorrectedClusterDeletesTheRegistration(t *testing.T) {
 // outage. The error names the registration that remains, as it does without the change.
 func TestFinalizerErrorNamesTheRegistrationAfterASpecChange(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, edited := range []bool{false, true} {
-		bubble(t, fmt.Sprint("edited ", edited), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("edited ", edited), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, state := w.Spec, w.reconciled(w.Spec, "")
 			registration := w.Simulator.Snapshot().Connections[0].ID
@@ -113,6 +117,7 @@ func TestFinalizerErrorNamesTheRegistrationAfterASpecChange(t *testing.T) {
 			w.wantClouds("tidb: ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Only a registration is left. The caller reconciles with the wrong cluster, which creates an endpoint,
@@ -205,8 +210,9 @@ func TestRenameDuringTheFinalizerLeavesNoHalf(t *testing.T) {
 // Reconcile has replaced its endpoint, and one stale read shows the predecessor. The object then moves
 // to a new name and cluster, and the first cluster is deleted. Every result is stored.
 func TestFinalizerAfterAStaleReadOfThePredecessor(t *testing.T) {
+	cases := testsize.Table(t)
 	for _, stale := range []bool{false, true} {
-		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("stale ", stale), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			moved, _ := w.another(simulator.Cluster{})
 			moved.EndpointID.Name = "moved"
@@ -234,6 +240,7 @@ func TestFinalizerAfterAStaleReadOfThePredecessor(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // The result of the call that creates an endpoint is lost. The finalizer reads the endpoint, and its
@@ -241,6 +248,7 @@ func TestFinalizerAfterAStaleReadOfThePredecessor(t *testing.T) {
 // still deletes the first endpoint.
 func TestFinalizerRemembersAnEndpointThatItCouldNotDelete(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, refusal := range map[string]struct {
 		status int
 		code   string
@@ -250,7 +258,7 @@ func TestFinalizerRemembersAnEndpointThatItCouldNotDelete(t *testing.T) {
 		"throttled":    {http.StatusTooManyRequests, "TooManyRequests", nil},
 		"server error": {http.StatusServiceUnavailable, "", nil},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			state := w.loseCreation(w.Spec, "")
 			time.Sleep(time.Hour)
@@ -267,6 +275,7 @@ func TestFinalizerRemembersAnEndpointThatItCouldNotDelete(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // The response to a creation is lost, and so is the result of the call that registers the endpoint.
@@ -339,8 +348,9 @@ func TestFinalizerRemembersTheNodeGroupOfACreationThatExpiredElsewhere(t *testin
 // finalizer deletes the endpoint in the second subnet.
 func TestStaleReadOfAPredecessorKeepsTheRecordOfALostCreation(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, stale := range []bool{false, true} {
-		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("stale ", stale), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			state, moved := w.reconciled(w.Spec, ""), w.Spec
 			moved.SubnetID, moved.EndpointID = w.secondSubnet(), w.Spec.ID()
@@ -358,6 +368,7 @@ func TestStaleReadOfAPredecessorKeepsTheRecordOfALostCreation(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // The endpoint has a custom interface name. It is deleted, and Reconcile creates it in another subnet.
@@ -365,8 +376,9 @@ func TestStaleReadOfAPredecessorKeepsTheRecordOfALostCreation(t *testing.T) {
 // finalizer deletes the endpoint in the second subnet.
 func TestStaleReadOfAPredecessorWithTheSameInterfaceNameKeepsTheRecord(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, nic := range []string{"", "orders-nic"} {
-		bubble(t, "interface "+nic, func(t *testing.T) {
+		addBubble(cases, "interface "+nic, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.Spec.CustomNetworkInterfaceName = nic
 			state, moved := w.reconciled(w.Spec, ""), w.Spec
@@ -384,13 +396,15 @@ func TestStaleReadOfAPredecessorWithTheSameInterfaceNameKeepsTheRecord(t *testin
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // The object's first endpoint is not registered yet when the object is renamed. Somebody changes that
 // endpoint's static address in place. The finalizer keeps the endpoint and warns about it.
 func TestFinalizerReportsItsEndpointWithAnotherAddress(t *testing.T) {
+	cases := testsize.Table(t)
 	for name, nic := range map[string]string{"generated interface name": "", "custom interface name": "orders-nic"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.PrivateIPAddress, spec.CustomNetworkInterfaceName = "10.0.0.50", nic
@@ -407,6 +421,7 @@ func TestFinalizerReportsItsEndpointWithAnotherAddress(t *testing.T) {
 			w.wantClouds("tidb: Pending DISCOVERED")
 		})
 	}
+	cases.Run()
 }
 
 // A removal skips a former endpoint with a warning, and is canceled before it ends. The next removal
@@ -431,8 +446,9 @@ func TestWarningSurvivesACanceledFinalizer(t *testing.T) {
 // An object is renamed and deleted at any point of its first connection. The finalizer leaves nothing.
 func TestFinalizerAfterAnEarlyRenameLeavesNothing(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for n := 1; n < 10; n++ {
-		bubble(t, fmt.Sprint("after call ", n), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("after call ", n), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
 			time.Sleep(time.Hour)
@@ -448,6 +464,7 @@ func TestFinalizerAfterAnEarlyRenameLeavesNothing(t *testing.T) {
 			w.wantNothingLeft()
 		})
 	}
+	cases.Run()
 }
 
 // The subnet changes right after the creation. A stale read causes a second creation, which gets a 503.

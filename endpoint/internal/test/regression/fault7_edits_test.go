@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -59,8 +60,9 @@ func TestMistypedClusterLeavesNoHalfInAnotherProject(t *testing.T) {
 // endpoint. The new endpoint must get the tag of its own node group, or it cannot be pruned.
 func TestMovedEntryIsTaggedWithItsNewNodeGroup(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, toDefault := range map[string]bool{"to the default": true, "from the default": false} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			from, to := w.Spec, w.Spec
 			from.NodeGroup.ID, to.NodeGroup.ID = "", w.addNodeGroup()
@@ -84,19 +86,21 @@ func TestMovedEntryIsTaggedWithItsNewNodeGroup(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // An endpoint is connected to a cluster's second node group. The caller specifies only the cluster, and so
 // gets its Endpoint from the default node group. A removal must report the mismatch.
 func TestRemovalThroughAnotherNodeGroup(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for state, clouds := range map[string]string{
 		"working":          "tidb: Approved ACTIVE",
 		"rejected":         "tidb: Rejected ACTIVE",
 		"deleted in Azure": "tidb: ACTIVE",
 	} {
 		for _, method := range []string{"Unregister", "Delete"} {
-			bubble(t, state+"/"+method, func(t *testing.T) {
+			addBubble(cases, state+"/"+method, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				w.connect(w.inSecondNodeGroup(w.Spec))
 				if state == "rejected" {
@@ -113,12 +117,14 @@ func TestRemovalThroughAnotherNodeGroup(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // An endpoint moves to the second node group. The caller gets it from the first, whose stale list still shows
 // it. Unregister must report the mismatch without sending a deletion.
 func TestUnregisterThroughTheFormerNodeGroup(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		stale endpoint.Status
 		pause time.Duration
@@ -127,7 +133,7 @@ func TestUnregisterThroughTheFormerNodeGroup(t *testing.T) {
 		"discovered, an hour later": {endpoint.StatusDiscovered, time.Hour},
 		"discovered, at once":       {endpoint.StatusDiscovered, 0},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{TiDBCloud: 100 * time.Second, Steady: true}})
 			moved := w.inSecondNodeGroup(w.Spec)
 			service := w.activeService(moved)
@@ -149,14 +155,16 @@ func TestUnregisterThroughTheFormerNodeGroup(t *testing.T) {
 			w.wantActive(registration)
 		})
 	}
+	cases.Run()
 }
 
 // Two endpoint services have the same name, and an endpoint connects to the second by alias. The caller gets it
 // from the first, which has never listed it. Unregister must not succeed while the registration remains.
 func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, status := range []string{"Pending", "Approved", "Rejected"} {
-		bubble(t, status, func(t *testing.T) {
+		addBubble(cases, status, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			second, ids := w.another(simulator.Cluster{})
 			alias := w.alias(ids.ServiceID)
@@ -176,4 +184,5 @@ func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
 			w.wantActive(registration)
 		})
 	}
+	cases.Run()
 }

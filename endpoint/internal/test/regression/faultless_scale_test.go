@@ -68,13 +68,16 @@ func TestReserveThatLeavesOneRequest(t *testing.T) {
 // time than TiDB Cloud's rate limit requires for one request per endpoint.
 func TestRemovalFigures(t *testing.T) {
 	testsize.SkipUnlessAllCases(t)
+	if race.Enabled {
+		t.Skip("large run: run without -race")
+	}
 	t.Parallel()
 	for _, test := range []struct {
 		endpoints, clusters int
 		reloaded            bool
 	}{{500, 1, false}, {500, 1, true}, {5000, 1, false}, {5000, 50, true}} {
 		bubble(t, fmt.Sprintf("%d endpoints on %d clusters, reloaded %v", test.endpoints, test.clusters, test.reloaded), func(t *testing.T) {
-			if race.Enabled || test.endpoints > 500 {
+			if test.endpoints > 500 {
 				testsize.SkipUnlessFull(t)
 			}
 			w := newTestbed(t, simulator.Options{JournalLimit: -1, Latency: 300 * time.Millisecond})

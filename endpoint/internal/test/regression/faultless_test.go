@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -130,8 +131,9 @@ func TestMemberStaysReadyWhileItsTagsAreUpdated(t *testing.T) {
 // A fleet with members in two projects removes both sides, although the list shows only one project.
 func TestFleetOfTwoProjectsRemovesTheRegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"working", "deleted in Azure", "rejected"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			other := w.inAnotherProject()
 			fleet := fleetOf(t, w.Spec, other)
@@ -152,6 +154,7 @@ func TestFleetOfTwoProjectsRemovesTheRegistration(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A working member in another project is adopted, and stays ready when it is checked again.
@@ -213,6 +216,7 @@ func TestPruningAllClustersSearchesEveryProject(t *testing.T) {
 // Judge, Inspect and Audit agree on each state of an endpoint.
 func TestOneVerdict(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		prepare          func(*testbed)
 		works, described bool
@@ -245,7 +249,7 @@ func TestOneVerdict(t *testing.T) {
 			w.Spec.PrivateIPAddress = "10.0.0.99"
 		}, true, false, ""},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Backend: func(context.Context, simulator.Destination) (net.Conn, error) {
 				near, far := net.Pipe()
 				return near, far.Close()
@@ -273,4 +277,5 @@ func TestOneVerdict(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -45,6 +46,7 @@ func TestOneMissedReadKeepsTheClaimAfterAnEdit(t *testing.T) {
 		time.Sleep(time.Hour)
 		fleet.LookNow()
 	}
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		history func(testbed, *endpoint.Fleet, endpoint.Spec)
 		run     func(*testing.T, *endpoint.Client, *endpoint.Fleet)
@@ -55,7 +57,7 @@ func TestOneMissedReadKeepsTheClaimAfterAnEdit(t *testing.T) {
 		"lost creation, read for minutes":      {readForMinutes, finishSaved, ""},
 		"lost creation, custom interface name": {readForMinutes, finishSaved, "orders-nic"},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.Spec.CustomNetworkInterfaceName = test.nic
 			fleet := fleetOf(t, w.Spec)
@@ -67,6 +69,7 @@ func TestOneMissedReadKeepsTheClaimAfterAnEdit(t *testing.T) {
 			w.wantConnected(fleet, false)
 		})
 	}
+	cases.Run()
 }
 
 // A member becomes ready while one response shows its service without a resource ID. Its endpoint is then
@@ -90,6 +93,7 @@ func TestMoveDeletesARegistrationAdoptedWithoutTheServiceID(t *testing.T) {
 func TestRemoveSparesANeighborAfterAConfirmedAbsence(t *testing.T) {
 	t.Parallel()
 	const a, b, c = 0, 1, 2 // subnets
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		failedIn                         []int
 		checkedIn, neighborIn, removedIn int
@@ -104,7 +108,7 @@ func TestRemoveSparesANeighborAfterAConfirmedAbsence(t *testing.T) {
 		"same spec, may be replaced":   {failedIn: []int{a}, checkedIn: a, neighborIn: a, removedIn: b, replacements: 1},
 		"same spec, over a leftover":   {failedIn: []int{a}, checkedIn: a, neighborIn: a, removedIn: b, replacements: 1, leftover: true},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			if test.leftover {
 				w.leaveRegistration()
@@ -129,6 +133,7 @@ func TestRemoveSparesANeighborAfterAConfirmedAbsence(t *testing.T) {
 			w.wantRemoveToSpare(fleet, theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A member finds a leftover registration, and Azure fails its creation with a custom network interface
@@ -193,8 +198,9 @@ func TestRemoveDuringACleanupReportsTheEndpointOfALostRecreation(t *testing.T) {
 // leaves that endpoint alone, whether or not the name has a leftover registration.
 func TestCleanupDoesNotReviveAnExpiredClaim(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for leftover, clouds := range map[bool]string{false: "tidb: Pending DISCOVERED", true: "tidb: Pending ACTIVE"} {
-		bubble(t, fmt.Sprint("leftover ", leftover), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("leftover ", leftover), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			service := w.activeService(w.Spec)
 			fleet, changed := w.fleetWithAFailedCreation(leftover)
@@ -213,6 +219,7 @@ func TestCleanupDoesNotReviveAnExpiredClaim(t *testing.T) {
 			wantMembers(t, fleet, "tidb: removing Mismatch")
 		})
 	}
+	cases.Run()
 }
 
 // A member's creation gets server errors. A neighbor takes the name for another cluster, and the member
@@ -220,8 +227,9 @@ func TestCleanupDoesNotReviveAnExpiredClaim(t *testing.T) {
 // moves to the member's cluster, and the member to another subnet. Remove keeps the neighbor's endpoint.
 func TestEndpointOfAnotherClusterEndsTheClaimOfAFailedCreation(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, where := range []string{"another subnet", "the same subnet"} {
-		bubble(t, where, func(t *testing.T) {
+		addBubble(cases, where, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			first, _ := w.another(simulator.Cluster{})
 			if where == "another subnet" {
@@ -248,6 +256,7 @@ func TestEndpointOfAnotherClusterEndsTheClaimOfAFailedCreation(t *testing.T) {
 			w.wantRemovalToFail(w.Client, fleet, theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A resumed removal reads one wrong 404, and an outage stops it. No deletion was ever sent.
@@ -279,9 +288,10 @@ func TestCanceledRemovalAfterOneStaleReadAndAnOutage(t *testing.T) {
 // any spec, so Remove must use the current spec and spare the neighbor's endpoint.
 func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, field := range []string{"cluster", "subnet"} {
 		for name, canceled := range map[string]bool{"canceled removal": true, "no earlier removal": false} {
-			bubble(t, field+", "+name, func(t *testing.T) {
+			addBubble(cases, field+", "+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
 				theirs, corrected := w.connect(w.Spec), w.Spec
 				if field == "cluster" {
@@ -299,6 +309,7 @@ func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // A member that has no endpoint is removed and set again with a fixed IP address, once or twice, before
@@ -306,8 +317,9 @@ func TestRemoveAfterACanceledRemovalUsesTheCorrectedSpec(t *testing.T) {
 // cancellation is final by then, so a later Remove must not use the first spec.
 func TestRemoveForgetsTheSpecOfARemovalThatWasCanceledTwice(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, twice := range []bool{false, true} {
-		bubble(t, fmt.Sprint("twice ", twice), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("twice ", twice), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fixed := w.Spec
 			fixed.PrivateIPAddress = "10.0.0.50"
@@ -328,6 +340,7 @@ func TestRemoveForgetsTheSpecOfARemovalThatWasCanceledTwice(t *testing.T) {
 			w.wantRemovalToFail(w.process(), fleet, theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A member that has no endpoint is removed and set again with an IP address outside its subnet. For
@@ -387,6 +400,7 @@ func TestRemoveSparesTheSuccessorOfALostEndpoint(t *testing.T) {
 	unknownSubnet := func(spec *endpoint.Spec) { spec.SubnetID.Name = "not-created-yet" }
 	unknownCluster := func(spec *endpoint.Spec) { spec.NodeGroup = endpoint.NodeGroupID{Cluster: "10000000000000000009"} }
 	inAzure := func(w testbed, spec endpoint.Spec) { w.deleteInAzure(spec.EndpointID) }
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		lose func(testbed, endpoint.Spec)
 		edit func(*endpoint.Spec)
@@ -395,7 +409,7 @@ func TestRemoveSparesTheSuccessorOfALostEndpoint(t *testing.T) {
 		"unknown cluster":       {testbed.disconnect, unknownCluster},
 		"deleted only in Azure": {inAzure, unknownSubnet},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, changed, neighbor := fleetOf(t, w.Spec), w.Spec, w.Spec
 			finishSaved(t, w.Client, fleet)
@@ -415,6 +429,7 @@ func TestRemoveSparesTheSuccessorOfALostEndpoint(t *testing.T) {
 			w.wantRemovalToFail(w.Client, fleet, theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A member's creation over a leftover registration gets server errors, and a later read confirms that
@@ -422,8 +437,9 @@ func TestRemoveSparesTheSuccessorOfALostEndpoint(t *testing.T) {
 // then connects an endpoint that matches the former spec. The member never had it, so Remove keeps it.
 func TestRemoveDuringACleanupDoesNotUseAnExpiredSpec(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, when := range []string{"before the cleanup", "during the cleanup", "after a failed cleanup"} {
-		bubble(t, when, func(t *testing.T) {
+		addBubble(cases, when, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec := w.Spec
 			spec.MaxReplacements = 1
@@ -454,6 +470,7 @@ func TestRemoveDuringACleanupDoesNotUseAnExpiredSpec(t *testing.T) {
 			w.wantRemovalToFail(w.Client, fleet, theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A ready member's endpoint is deleted in Azure. One list omits its registration, creations get a server
@@ -476,8 +493,9 @@ func TestMoveAfterOneIncompleteListDeletesTheOldRegistration(t *testing.T) {
 // the registration at the first cluster.
 func TestMoveWithoutReplacementsAfterOneIncompleteListDeletesTheOldRegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, run := range map[string]func(*testing.T, *endpoint.Client, *endpoint.Fleet){"in memory": finish, "saved": finishSaved} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			moved, _ := w.another(simulator.Cluster{})
 			w.activeService(moved)
@@ -500,6 +518,7 @@ func TestMoveWithoutReplacementsAfterOneIncompleteListDeletesTheOldRegistration(
 			w.wantConnected(fleet, false)
 		})
 	}
+	cases.Run()
 }
 
 // A member's only creation gets a server error and creates nothing. Its spec changes, and repeated

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -15,6 +16,7 @@ import (
 // another subnet. The finalizer reports the old registration.
 func TestFinalizerReportsTheRegistrationOfAReusedName(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, connect := range map[string]func(*object){
 		"every result is stored":               (*object).reconcile,
 		"the result of the acceptance is lost": (*object).loseAcceptance,
@@ -25,7 +27,7 @@ func TestFinalizerReportsTheRegistrationOfAReusedName(t *testing.T) {
 			o.loseAcceptance()
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o := w.newObject()
 			connect(o)
@@ -36,12 +38,14 @@ func TestFinalizerReportsTheRegistrationOfAReusedName(t *testing.T) {
 			w.wantClouds("tidb: Pending ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // A neighbor uses a former name in another subnet. Its connection is rejected while the finalizer
 // confirms that the object's registration is outdated. The registration is reported.
 func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		calls          int // of the finalizer before the rejection
 		lostAcceptance bool
@@ -51,7 +55,7 @@ func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
 		"after call 10":                        {calls: 10},
 		"the result of the acceptance is lost": {calls: 8, lostAcceptance: true, address: "10.9.0.9"},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o := w.newObject()
 			if test.lostAcceptance {
@@ -73,12 +77,14 @@ func TestFinalizerReportsARegistrationWhoseCleanupItGivesUp(t *testing.T) {
 			w.wantClouds("tidb: Rejected ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // An object is renamed, and its former endpoint is gone. A day later, a neighbor connects the former name
 // in the same subnet. The finalizer leaves that endpoint alone.
 func TestFinalizerSparesTheSuccessorOfAFormerEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		history func(testbed, *object)
 		warning string
@@ -118,7 +124,7 @@ func TestFinalizerSparesTheSuccessorOfAFormerEndpoint(t *testing.T) {
 			w.disconnect(w.Spec)
 		}},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			o := w.newObject()
 			test.history(w, o)
@@ -126,13 +132,15 @@ func TestFinalizerSparesTheSuccessorOfAFormerEndpoint(t *testing.T) {
 			o.wantFinalizerToSpare(w.connect(w.Spec), "", test.warning)
 		})
 	}
+	cases.Run()
 }
 
 // The endpoint is deleted and created again in another subnet. The response is lost, and one stale read
 // shows the predecessor. Later calls read the new endpoint and accept it. The object is then renamed.
 func TestNewRecordGetsItsInterfaceDespiteAnOldOne(t *testing.T) {
+	cases := testsize.Table(t)
 	for _, stale := range []bool{false, true} {
-		bubble(t, fmt.Sprint("stale ", stale), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("stale ", stale), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o, moved := w.newObject(), w.inAnotherNetwork()
 			o.reconcile()
@@ -148,6 +156,7 @@ func TestNewRecordGetsItsInterfaceDespiteAnOldOne(t *testing.T) {
 			o.wantFinalizerToSpare(w.connect(moved), "", warnRecreated)
 		})
 	}
+	cases.Run()
 }
 
 // The subnet is edited just after the creation, and Reconcile reads its endpoint until it reports the
@@ -155,8 +164,9 @@ func TestNewRecordGetsItsInterfaceDespiteAnOldOne(t *testing.T) {
 // The finalizer spares the neighbor's endpoint, because it has another network interface.
 func TestFinalizerSparesTheSuccessorOfAnEndpointReadUnderAnEditedSpec(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, lost := range map[string]bool{"the response arrives": false, "the response is lost": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o, client := w.newObject(), w.process()
 			if lost {
@@ -172,6 +182,7 @@ func TestFinalizerSparesTheSuccessorOfAnEndpointReadUnderAnEditedSpec(t *testing
 			o.wantFinalizerToSpare(w.connect(w.Spec), "", warnRecreated)
 		})
 	}
+	cases.Run()
 }
 
 // The node group or the cluster of a spec is edited, so that the spec no longer describes its endpoint. A
@@ -185,6 +196,7 @@ func TestFinalizerSparesASuccessorAtTheFormerNodeGroup(t *testing.T) {
 	defaultGroup := func(w testbed) group { return group{Cluster: w.Spec.NodeGroup.Cluster} }
 	unknownCluster := func(testbed) group { return group{Cluster: "1"} }
 	noCluster := func(testbed) group { return group{} }
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		from, to             func(testbed) group
 		reconcile, finalizer endpoint.Code
@@ -195,7 +207,7 @@ func TestFinalizerSparesASuccessorAtTheFormerNodeGroup(t *testing.T) {
 		"unknown cluster":     {defaultGroup, unknownCluster, endpoint.CodeNotFound, mismatch, ""},
 		"no cluster":          {defaultGroup, noCluster, endpoint.CodeInvalidArgument, "", warnRecreated},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o := w.newObject()
 			o.spec.NodeGroup = test.from(w)
@@ -208,17 +220,19 @@ func TestFinalizerSparesASuccessorAtTheFormerNodeGroup(t *testing.T) {
 			o.wantFinalizerToSpare(w.connect(former), test.finalizer, test.warning)
 		})
 	}
+	cases.Run()
 }
 
 // Azure fails every creation. The spec then gets a subnet that does not exist, and hours of reads show no
 // endpoint. A neighbor then connects the name in the first subnet. The finalizer leaves that endpoint alone.
 func TestFinalizerSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		leftover bool
 		hours    int
 	}{"unused name": {hours: 24}, "leftover registration": {leftover: true, hours: 6}} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			if test.leftover {
 				w.deleteInAzure(w.connect(w.Spec).ID)
@@ -233,6 +247,7 @@ func TestFinalizerSparesANeighborAfterACreationWithoutEffect(t *testing.T) {
 			o.wantFinalizerToSpare(theirs, endpoint.CodeMismatch, "")
 		})
 	}
+	cases.Run()
 }
 
 // A creation gets a server error and has no effect. Reconcile sees for hours that there is no endpoint, but
@@ -270,6 +285,7 @@ func TestFinalizerDoesNotRecordTheEndpointOfAnotherCluster(t *testing.T) {
 // the former name in another subnet, and loses its private endpoint. The finalizer keeps that registration.
 func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		history         func(testbed, *object)
 		successor       bool // the neighbor then connects the name to another cluster
@@ -294,7 +310,7 @@ func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
 			w.disconnect(w.Spec)
 		}},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o := w.newObject()
 			o.reconcile()
@@ -312,6 +328,7 @@ func TestFinalizerSparesANeighborsRegistration(t *testing.T) {
 			w.wantClouds(test.clouds)
 		})
 	}
+	cases.Run()
 }
 
 // A neighbor's Reconcile re-creates the endpoint with a former name, and pauses before its next call.
@@ -333,6 +350,7 @@ func TestFinalizerSparesASuccessorThatAnotherControllerCreated(t *testing.T) {
 // registers its endpoint. The finalizer skips that endpoint, even if TiDB Cloud does not list it yet.
 func TestFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, history := range map[string]func(w testbed, o *object, lag simulator.ReadLag){
 		"deleted by an operator": func(w testbed, o *object, lag simulator.ReadLag) {
 			o.reconcile()
@@ -358,7 +376,7 @@ func TestFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) 
 		},
 	} {
 		for _, lag := range []time.Duration{0, 30 * time.Second} {
-			bubble(t, fmt.Sprint(name, ", lag ", lag), func(t *testing.T) {
+			addBubble(cases, fmt.Sprint(name, ", lag ", lag), func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{Record: true})
 				renamed := withAnotherName(w.Spec)
 				w.Spec.CustomNetworkInterfaceName = "orders-nic"
@@ -377,6 +395,7 @@ func TestFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) 
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Reconcile re-creates an endpoint that was deleted in both clouds, and the response is lost. The spec
@@ -384,8 +403,9 @@ func TestFinalizerSparesASuccessorWhoseRegistrationIsNotListedYet(t *testing.T) 
 // call that is, the finalizer warns about the re-created endpoint.
 func TestFinalizerWarnsAboutARecreatedEndpointDespiteOneUnreadyService(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for wrong := range 8 {
-		bubble(t, fmt.Sprint("wrong call ", wrong), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("wrong call ", wrong), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			o := w.newObject()
 			o.reconcile()
@@ -404,14 +424,16 @@ func TestFinalizerWarnsAboutARecreatedEndpointDespiteOneUnreadyService(t *testin
 			w.wantClouds("tidb: Pending DISCOVERED")
 		})
 	}
+	cases.Run()
 }
 
 // An object moves to another cluster under a new name. That cluster is deleted, and somebody reuses the
 // new name for a third cluster. The finalizer still deletes the object's first endpoint.
 func TestFinalizerContinuesAfterAMismatchAtADeletedCluster(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, deleted := range []bool{false, true} {
-		bubble(t, fmt.Sprint("cluster deleted ", deleted), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("cluster deleted ", deleted), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			moved, _ := w.another(simulator.Cluster{})
 			theirs, _ := w.another(simulator.Cluster{})
@@ -431,14 +453,16 @@ func TestFinalizerContinuesAfterAMismatchAtADeletedCluster(t *testing.T) {
 			w.wantClouds("moved: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The finalizer skips a former endpoint with a warning, and the spec's name belongs to a neighbor. The
 // last result still contains the warning.
 func TestFinalizerKeepsItsWarningAfterAMismatch(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for taken, code := range map[bool]endpoint.Code{false: "", true: endpoint.CodeMismatch} {
-		bubble(t, fmt.Sprint("name taken ", taken), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("name taken ", taken), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			renamed, state := w.recreatedAfterARename()
 			if taken {
@@ -456,6 +480,7 @@ func TestFinalizerKeepsItsWarningAfterAMismatch(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Azure fails every creation. The spec then moves to another cluster and to a subnet that does not exist.
@@ -473,7 +498,8 @@ func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
 		w.refuseCreations()
 		return w, moved, neighbor
 	}
-	bubble(t, "finalizer", func(t *testing.T) {
+	cases := testsize.Table(t)
+	addBubble(cases, "finalizer", func(t *testing.T) {
 		w, moved, neighbor := start(t)
 		o := w.newObject()
 		o.callUntilError(reconcileCall, endpoint.CodeUnavailable)
@@ -490,7 +516,7 @@ func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
 		wantCode(t, err, endpoint.CodeNotReady)
 		w.wantWorking(theirs)
 	})
-	bubble(t, "fleet", func(t *testing.T) {
+	addBubble(cases, "fleet", func(t *testing.T) {
 		w, moved, neighbor := start(t)
 		fleet := fleetOf(t, w.Spec)
 		finishSaved(t, w.Client, fleet)
@@ -505,6 +531,7 @@ func TestCleanupWithoutTheServiceIDSparesAWorkingNeighbor(t *testing.T) {
 		w.wantWorking(theirs)
 		wantMembers(t, fleet, "tidb: removing NotReady")
 	})
+	cases.Run()
 }
 
 // Reconcile adopts a working endpoint while one response shows its service without a resource ID. The
@@ -546,6 +573,7 @@ func TestTwoSeparateMissedReadsKeepTheRecordOfALostCreation(t *testing.T) {
 // deletes the registration and connects the name by hand. One read that misses the new endpoint must delete nothing.
 func TestInterruptedDeletionSparesANewRegistration(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct {
 		call    reconciler
 		prepare func(testbed, *object) (successor endpoint.Spec)
@@ -561,7 +589,7 @@ func TestInterruptedDeletionSparesANewRegistration(t *testing.T) {
 		}},
 	} {
 		for fault, lagging := range map[string]bool{"one wrong read of a working endpoint": false, "reads lag by 45 seconds": true} {
-			bubble(t, name+", "+fault, func(t *testing.T) {
+			addBubble(cases, name+", "+fault, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{Record: true})
 				o := w.newObject()
 				successor := test.prepare(w, o)
@@ -586,4 +614,5 @@ func TestInterruptedDeletionSparesANewRegistration(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -31,8 +32,9 @@ func TestAuditSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 // wrong resource ID for the endpoint service. Unregister on the first team's Endpoint must spare the working connection.
 func TestUnregisterSparesANeighborAfterOneWrongServiceID(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for cloud, path := range map[string]string{"Azure": "/privateEndpoints/", "TiDB Cloud": "/privateLinkService"} {
-		bubble(t, cloud, func(t *testing.T) {
+		addBubble(cases, cloud, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			_, other := w.another(simulator.Cluster{})
@@ -53,14 +55,16 @@ func TestUnregisterSparesANeighborAfterOneWrongServiceID(t *testing.T) {
 			w.wantWorking(seen)
 		})
 	}
+	cases.Run()
 }
 
 // Another team uses the name of a disconnected endpoint in another subnet, and one response of Azure omits the
 // subnet. The first team's Endpoint must neither delete nor adopt that endpoint, so a later Delete must spare it too.
 func TestOneReadWithoutASubnetAdoptsNoNeighbor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, method := range []string{"Accept", "WaitUntilActive", "Unregister"} {
-		bubble(t, method, func(t *testing.T) {
+		addBubble(cases, method, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			client, omit := w.clientOmittingOnce()
 			ep, theirs := w.handleOfAReusedName(client)
@@ -72,6 +76,7 @@ func TestOneReadWithoutASubnetAdoptsNoNeighbor(t *testing.T) {
 			w.wantWorking(seen)
 		})
 	}
+	cases.Run()
 }
 
 // A new endpoint is refreshed, and that response omits the subnet. The endpoint is later disconnected, and another
@@ -97,8 +102,9 @@ func TestRefreshWithoutASubnetKeepsTheKnownSubnet(t *testing.T) {
 // it differs from the spec. Disconnect must keep the endpoint and report ErrMismatch.
 func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, omitted := range []string{"subnet", "networkInterfaces"} {
-		bubble(t, omitted, func(t *testing.T) {
+		addBubble(cases, omitted, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, neighbor := w.Spec, w.Spec
 			if omitted == "subnet" {
@@ -116,6 +122,7 @@ func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // An acceptance failed, the private endpoint was deleted in Azure, and its name now serves a second cluster in the
@@ -123,8 +130,9 @@ func TestDisconnectSparesANeighborAfterOneIncompleteRead(t *testing.T) {
 // cluster's endpoint must not delete the working one because of that single read.
 func TestRemovalSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, call := range []string{"Delete", "Disconnect"} {
-		bubble(t, call, func(t *testing.T) {
+		addBubble(cases, call, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.failAcceptance()
 			second, other := w.another(simulator.Cluster{})
@@ -146,6 +154,7 @@ func TestRemovalSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 			w.wantClouds("tidb: Approved FAILED ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Another team has connected an endpoint in another subnet with the name of a disconnected one. One read of
@@ -204,8 +213,9 @@ func TestReplacementKeepsASuccessorAfterOneWrongConnectionStatus(t *testing.T) {
 // there. One list of the project's connections is incomplete. Disconnect must keep the endpoint.
 func TestDisconnectSparesADeadAliasAfterOneIncompleteList(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, omissions := range map[string]int{"complete lists": 0, "one incomplete list": 1} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			theirs, ids := w.another(simulator.Cluster{})
 			mine, alias := w.alias(w.ServiceID.String()), w.alias(ids.ServiceID)
@@ -225,4 +235,5 @@ func TestDisconnectSparesADeadAliasAfterOneIncompleteList(t *testing.T) {
 			w.wantClouds("tidb: Rejected ACTIVE")
 		})
 	}
+	cases.Run()
 }

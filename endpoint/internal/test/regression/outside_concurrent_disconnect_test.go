@@ -60,8 +60,9 @@ func TestEarlierUnregistrationDoesNotProveThatANewRegistrationIsGone(t *testing.
 // goroutine checks the endpoint with the same client, which must not report the deleted endpoint as ready.
 func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, code := range map[string]endpoint.Code{"Connect": "", "WaitUntilActive": endpoint.CodeNotReady} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{ReadLag: simulator.ReadLag{Azure: time.Minute, Steady: true}})
 			ep, err := w.Client.Connect(t.Context(), w.Spec, nil)
 			check(t, err)
@@ -85,6 +86,7 @@ func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
 			check(t, <-done)
 		})
 	}
+	cases.Run()
 }
 
 // One request of a deletion or a replacement takes ten minutes. Meanwhile, the endpoint is deleted and
@@ -166,11 +168,12 @@ func TestThrottledRoleCheckSparesASuccessorWithAnotherAddress(t *testing.T) {
 // must not be sent again without a read, so the other team keeps its endpoint.
 func TestNameReusedDuringASlowSignIn(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, start := range map[string]func(testbed, *endpoint.Client, endpoint.Spec) <-chan error{
 		"Disconnect":  testbed.startDisconnect,
 		"replacement": testbed.startConnect,
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, theirs := w.failAcceptance(), w.inAnotherNetwork()
 			check(t, w.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodDelete, Kind: simulator.FaultKindExpireCredentials}))
@@ -197,6 +200,7 @@ func TestNameReusedDuringASlowSignIn(t *testing.T) {
 			w.wantClouds("tidb: Pending FAILED")
 		})
 	}
+	cases.Run()
 }
 
 // Azure throttles the reads of a Disconnect whose spec has a static IP address. Meanwhile, the endpoint is
@@ -204,8 +208,9 @@ func TestNameReusedDuringASlowSignIn(t *testing.T) {
 // registration that was read before the throttling does not prove that address, so Disconnect must spare it.
 func TestThrottledDisconnectSparesASuccessorWithAnotherAddress(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, nic := range map[string]string{"generated interface name": "", "custom interface name": "orders-nic"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.Spec.CustomNetworkInterfaceName = nic
 			ours := w.Spec
@@ -225,6 +230,7 @@ func TestThrottledDisconnectSparesASuccessorWithAnotherAddress(t *testing.T) {
 			w.wantWorking(theirs)
 		})
 	}
+	cases.Run()
 }
 
 // A caller who may not read network interfaces disconnects an endpoint with a static IP address. Azure

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -141,8 +142,9 @@ func TestThrottledOrphanCleanupSparesANewRegistration(t *testing.T) {
 // subnet, with the same IP address. The parts of two endpoints must not give a connection string.
 func TestThrottledRefreshDoesNotReviveADeletedEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, want := range map[string]error{"the repeated read succeeds": nil, "TiDB Cloud fails the repeated read": endpoint.ErrTemporary} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			old := w.connect(w.Spec)
 			throttled := w.on(readsEndpoint(w.Spec)).later().respond(retryAfter(55))
@@ -167,6 +169,7 @@ func TestThrottledRefreshDoesNotReviveADeletedEndpoint(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Accept reads a new private endpoint, and Azure throttles the read of its network interface for minutes. Meanwhile
@@ -226,8 +229,9 @@ func TestUnregisterAfterAThrottledAcceptSparesANeighborThatAzureShowsAsPending(t
 // Unregister must delete nothing but that registration, so the owner must get a working endpoint.
 func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, lag := range map[string]time.Duration{"the registration is being deleted": 0, "a stale read shows the registration": 100 * time.Second} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Record: true})
 			orphan := w.connect(w.Spec).Connection.ID
 			w.deleteInAzure(w.Spec.EndpointID)
@@ -260,6 +264,7 @@ func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // Unregister reads its private endpoint, and Azure then throttles the read of the network interface for minutes.
@@ -267,8 +272,9 @@ func TestUnregisterOfAnOrphanSparesTheOwnersReplacement(t *testing.T) {
 // subnet. Unregister must spare that team's registration, even if a concurrent WaitUntilActive has read it.
 func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, concurrent := range map[string]bool{"alone": false, "with a concurrent call": true} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			client, throttle := w.throttledClient(readsInterface)
 			var ep *endpoint.Endpoint
@@ -297,6 +303,7 @@ func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
 			w.wantActive(registration)
 		})
 	}
+	cases.Run()
 }
 
 // Unregister is called for a rejected endpoint, and one cloud throttles its first read for minutes.
@@ -304,8 +311,9 @@ func TestUnregisterSparesANeighborAfterAThrottledInterfaceRead(t *testing.T) {
 // Unregister must spare it.
 func TestThrottledUnregisterSparesAReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for cloud, path := range map[string]string{"Azure": "/privateEndpoints/tidb", "TiDB Cloud": "/privateEndpointConnections"} {
-		bubble(t, cloud, func(t *testing.T) {
+		addBubble(cases, cloud, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			w.connect(w.Spec)
 			w.reject(w.Spec)
@@ -324,14 +332,16 @@ func TestThrottledUnregisterSparesAReplacement(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The owner of a rejected endpoint replaces it, and has just deleted the old registration. Unregister on an
 // Endpoint of that registration must spare the registration that replaces it during the call.
 func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, refresh := range []bool{false, true} {
-		bubble(t, fmt.Sprint("refreshed ", refresh), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("refreshed ", refresh), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			old := w.connect(w.Spec)
 			w.reject(w.Spec)
@@ -352,19 +362,21 @@ func TestUnregisterSparesAReplacementThatAppearsWhileItConfirms(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // TiDB Cloud throttles Accept for minutes. Meanwhile the endpoint is deleted, and another team uses its name in
 // another subnet. The first team's Endpoint must not adopt that endpoint, so Unregister must spare it.
 func TestThrottledAcceptAdoptsNoNeighbor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct{ registered, read, missed bool }{
 		"not registered":             {},
 		"the neighbor registers it":  {registered: true},
 		"a concurrent call reads it": {read: true},
 		"one read misses it":         {missed: true},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			theirs := w.Spec
 			theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
@@ -385,4 +397,5 @@ func TestThrottledAcceptAdoptsNoNeighbor(t *testing.T) {
 			w.wantWorking(seen)
 		})
 	}
+	cases.Run()
 }

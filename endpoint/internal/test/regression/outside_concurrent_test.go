@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -16,6 +17,7 @@ import (
 // Meanwhile another client repairs the endpoint. The working endpoint must not be deleted.
 func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, run := range map[string]func(*testing.T, *endpoint.Client, endpoint.Spec){
 		"fleet": func(t *testing.T, c *endpoint.Client, spec endpoint.Spec) {
 			fleet := fleetOf(t, spec)
@@ -37,7 +39,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 			check(t, err)
 		},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 3 * time.Minute}})
 			spec := w.failAcceptance()
 			end := time.Now().Add(740 * time.Second)
@@ -54,7 +56,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 			w.wantWorking(repaired)
 		})
 	}
-	bubble(t, "worker stops during the step", func(t *testing.T) {
+	addBubble(cases, "worker stops during the step", func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
 		fleet := fleetOf(t, w.failAcceptance())
 		ctx, stop := context.WithCancel(t.Context())
@@ -76,6 +78,7 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 		w.wantWorking(repaired)
 		wantMembers(t, fleet, "tidb: ready")
 	})
+	cases.Run()
 }
 
 // A replacement deletes the private endpoint, and Azure then throttles the client for five minutes. After
@@ -83,8 +86,9 @@ func TestReplacementSparesARepairedEndpoint(t *testing.T) {
 // error must say that the registration of the deleted endpoint remains.
 func TestMismatchDuringAReplacementNamesTheRegistrationThatRemains(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, name := range []string{"same cluster", "another cluster"} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, theirs := w.failAcceptance(), w.inAnotherNetwork()
 			registration := w.Simulator.Snapshot().Connections[0].ID
@@ -109,6 +113,7 @@ func TestMismatchDuringAReplacementNamesTheRegistrationThatRemains(t *testing.T)
 			}
 		})
 	}
+	cases.Run()
 }
 
 // Terraform has re-created an endpoint at another address, and Connect uses its only replacement to delete
@@ -117,12 +122,13 @@ func TestMismatchDuringAReplacementNamesTheRegistrationThatRemains(t *testing.T)
 // and report ErrUnusable, as it does when the response arrives.
 func TestLostUnregistrationCountsAsAReplacement(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, test := range map[string]struct{ lost, missed bool }{
 		"the response arrives": {},
 		"the response is lost": {lost: true},
 		"the response is lost, and one read misses the endpoint": {lost: true, missed: true},
 	} {
-		bubble(t, name, func(t *testing.T) {
+		addBubble(cases, name, func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			spec, old, theirs := w.recreateAtAnotherAddress()
 			check(t, w.Simulator.FailNextAcceptance(spec.NodeGroup.Cluster, "no luck"))
@@ -144,6 +150,7 @@ func TestLostUnregistrationCountsAsAReplacement(t *testing.T) {
 			w.wantClouds("tidb: Approved FAILED")
 		})
 	}
+	cases.Run()
 }
 
 // Connect deletes a rejected endpoint, and Azure then throttles it. Meanwhile, somebody else creates and

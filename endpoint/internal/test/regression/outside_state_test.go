@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // The state that recorded the endpoint of an earlier spec is truncated, so the finalizer cannot delete that endpoint.
 func TestFinalizerWarnsOfADamagedState(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, reconciledAgain := range []bool{false, true} {
-		bubble(t, fmt.Sprint("reconciled again ", reconciledAgain), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("reconciled again ", reconciledAgain), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			renamed := w.Spec
 			renamed.EndpointID.Name = "renamed"
@@ -26,6 +28,7 @@ func TestFinalizerWarnsOfADamagedState(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }
 
 // The state is truncated, and the controller passes an empty spec because the object's subnet is invalid.
@@ -45,8 +48,9 @@ func TestFinalizerWithAnEmptySpecWarnsOfADamagedState(t *testing.T) {
 // The old spec also matches the new endpoint, which the removal in the backup must not delete.
 func TestRestoredRemovalKeepsTheEndpointThatFollowedIt(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, steps := range []int{0, 1, 2} {
-		bubble(t, fmt.Sprint("backup after step ", steps), func(t *testing.T) {
+		addBubble(cases, fmt.Sprint("backup after step ", steps), func(t *testing.T) {
 			w := newTestbed(t, simulator.Options{})
 			fleet, static := fleetOf(t, w.Spec), w.Spec
 			finish(t, w.Client, fleet)
@@ -72,4 +76,5 @@ func TestRestoredRemovalKeepsTheEndpointThatFollowedIt(t *testing.T) {
 			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
+	cases.Run()
 }

@@ -113,12 +113,14 @@ func several(spec endpoint.Spec, n int) (specs []endpoint.Spec, ids []privatelin
 	return specs, ids
 }
 
-// bubble runs one case of a table in virtual time. By default, only a sample runs.
+// bubble runs a subtest in virtual time.
 func bubble(t *testing.T, name string, test func(*testing.T)) {
-	t.Run(name, func(t *testing.T) {
-		testsize.Sample(t, 2)
-		synctest.Test(t, test)
-	})
+	t.Run(name, func(t *testing.T) { synctest.Test(t, test) })
+}
+
+// addBubble is like bubble, for a table that is sampled with -short or -race.
+func addBubble(cases *testsize.Cases, name string, test func(*testing.T)) {
+	cases.Add(name, func(t *testing.T) { synctest.Test(t, test) })
 }
 
 func laggingBy(lag time.Duration) simulator.Options {

@@ -17,7 +17,7 @@ func repeated(count int, template string) string {
 
 // TestHostileModules checks that nested modules share the limits of one deployment.
 func TestHostileModules(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShort(t)
 	for name, leaf := range map[string]string{
 		"skipped resources": resources(table("[concat('t', copyIndex())]", `,"condition":false,"copy":{"name":"c","count":800}`)),
 		"more modules":      repeated(800, resources()),

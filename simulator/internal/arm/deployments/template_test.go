@@ -154,7 +154,7 @@ func TestMistakes(t *testing.T) {
 
 // TestHostileTemplates: what never ends or grows without end is refused before it costs much.
 func TestHostileTemplates(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShort(t)
 	twice := `"v0":"` + strings.Repeat("x", 1000) + `"`
 	for i := range 30 {
 		twice += `,"v` + string(rune('A'+i)) + `":"[createArray(variables('v` + string(rune('A'+i-1)) + `'), variables('v` + string(rune('A'+i-1)) + `'))]"`
