@@ -27,6 +27,7 @@ jobs:
       - run: go test -run . ./...
       - run: .ci/compat
       - run: .ci/states
+      - run: .ci/devserver
       - uses: docker/setup-buildx-action@v4
       - uses: docker/login-action@v4
         with:
