@@ -75,15 +75,15 @@ func (g guard) add(what, value string) {
 // or a URL, or encoded in Base64.
 func (g guard) check(text []byte) error {
 	var found []string
-	for n, line := range strings.Split(strings.ToLower(string(text)), "\n") {
-		// A body is JSON within JSON.
-		once := unescape.Replace(line)
-		forms := []string{line, once, unescape.Replace(once)}
+	// A body is JSON within JSON.
+	lower := strings.ToLower(string(text))
+	once := unescape.Replace(lower)
+	for _, form := range []string{lower, once, unescape.Replace(once)} {
 		for value, what := range g {
-			if slices.ContainsFunc(spellings(value), func(s string) bool {
-				return slices.ContainsFunc(forms, func(form string) bool { return holds(form, s) })
-			}) {
-				found = append(found, fmt.Sprintf("line %d holds %s", n+1, what))
+			for _, spelling := range spellings(value) {
+				for _, n := range linesWith(form, spelling) {
+					found = append(found, fmt.Sprintf("line %d holds %s", n, what))
+				}
 			}
 		}
 	}
@@ -91,7 +91,21 @@ func (g guard) check(text []byte) error {
 		return nil
 	}
 	slices.Sort(found)
-	return fmt.Errorf("nothing was written, because it would hold what must stay secret; the scrubber has to learn the place, report it: %s", strings.Join(found, "; "))
+	return fmt.Errorf("nothing was written, because it would hold what must stay secret; the scrubber has to learn the place, report it: %s", strings.Join(slices.Compact(found), "; "))
+}
+
+// linesWith returns the numbers of the lines that contain a value.
+func linesWith(text, value string) []int {
+	if !strings.Contains(text, value) {
+		return nil
+	}
+	var numbers []int
+	for n, line := range strings.Split(text, "\n") {
+		if holds(line, value) {
+			numbers = append(numbers, n+1)
+		}
+	}
+	return numbers
 }
 
 // unescape undoes what JSON does to the characters of a text, in lower case.

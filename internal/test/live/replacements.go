@@ -14,6 +14,8 @@ type replacements struct {
 	own   map[string]bool // names that the suite gives, in lower case
 	given map[string]string
 	count map[string]int
+
+	fields map[[2]string]string // scrubbed texts by JSON field name and original text
 }
 
 const (
@@ -24,7 +26,7 @@ const (
 )
 
 func newReplacements(subscription, run string, own []string) replacements {
-	r := replacements{run: strings.ToLower(run), own: map[string]bool{}, given: map[string]string{}, count: map[string]int{}}
+	r := replacements{run: strings.ToLower(run), own: map[string]bool{}, given: map[string]string{}, count: map[string]int{}, fields: map[[2]string]string{}}
 	r.given["guid "+strings.ToLower(subscription)] = zeroGUID
 	r.given["guid "+zeroGUID] = zeroGUID
 	for _, name := range own {

@@ -22,7 +22,12 @@ func (s *scrubber) value(member string, v any) any {
 		}
 		return out
 	case string:
-		return s.text(member, x)
+		// Polls repeat the same fields, and matching them is most of the cost of a recording.
+		field := [2]string{member, x}
+		if _, ok := s.fields[field]; !ok {
+			s.fields[field] = s.text(member, x)
+		}
+		return s.fields[field]
 	case json.Number:
 		// Ports, counts and seconds stay, what could be a number of something does not.
 		if n, err := strconv.Atoi(x.String()); err == nil && n >= -1 && (n <= 1_000_000 || allowedNumbers[member]) {
