@@ -21,11 +21,12 @@ import (
 type accounts struct {
 	credential azcore.TokenCredential
 	arm        *arm.Client
+	azure      *privatelink.Client
 	stranger   *arm.Client // its access token is invalid
 
 	// These are nil without TiDB Cloud.
 	endpoints *endpoint.Client
-	azure     *privatelink.Client
+	keyOnly   *endpoint.Client // it has no Azure credential
 	tidb      *tidbcloud.Client
 	wrongKey  *tidbcloud.Client // its private key is wrong
 }
@@ -78,6 +79,9 @@ func (s *settings) open(credential azcore.TokenCredential, transport policy.Tran
 	if a.stranger, err = arm.NewClient(moduleName, moduleVersion, strangersToken{}, managed); err != nil {
 		return nil, err
 	}
+	if a.azure, err = privatelink.NewClient(credential, &privatelink.ClientOptions{ClientOptions: *managed}); err != nil {
+		return nil, err
+	}
 	if !s.withTiDBCloud() {
 		return a, nil
 	}
@@ -87,11 +91,11 @@ func (s *settings) open(credential azcore.TokenCredential, transport policy.Tran
 	if a.wrongKey, err = s.tidb(invalidToken, transport); err != nil {
 		return nil, err
 	}
-	a.azure, err = privatelink.NewClient(credential, &privatelink.ClientOptions{ClientOptions: *managed})
-	if err != nil {
+	waits := &endpoint.ClientOptions{PollFrequency: s.poll, ConfirmAfter: s.confirmAfter}
+	if a.keyOnly, err = endpoint.NewClientWithoutAzure(a.tidb, waits); err != nil {
 		return nil, err
 	}
-	a.endpoints, err = endpoint.NewClient(a.azure, a.tidb, &endpoint.ClientOptions{PollFrequency: s.poll})
+	a.endpoints, err = endpoint.NewClient(a.azure, a.tidb, waits)
 	return a, err
 }
 

@@ -92,7 +92,10 @@ var allowedHeaders = map[string]*regexp.Regexp{
 	"x-content-type-options":    regexp.MustCompile(`^nosniff$`),
 	"x-ms-failure-cause":        plainWord,
 	"x-powered-by":              regexp.MustCompile(`^[A-Za-z.]{2,12}$`),
-	"x-ratelimit-limit-minute":  smallNumber,
+
+	"x-ratelimit-limit-minute":     smallNumber,
+	"x-ratelimit-remaining-minute": smallNumber,
+	"x-ratelimit-reset":            smallNumber,
 }
 
 // allowedQuery are the parameters of a URL that are kept, by what they may hold.

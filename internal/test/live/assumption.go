@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"time"
-
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"net/http"
 )
 
-// An assumption is a statement about a cloud that no documentation or recording confirms.
+// An assumption is a statement about a cloud that no recording confirms.
 type assumption struct {
 	statement string
 	// optional means that the client works even if the statement is false.
@@ -19,51 +16,70 @@ type assumption struct {
 	check func(context.Context, *stage) error
 }
 
-// errNotChecked is the result of a check whose prerequisite has failed.
-var errNotChecked = errors.New("not checked")
+// A verdict is the result of an assumption in the report.
+type verdict string
 
-// checkTimeout keeps a wait that never ends from using up the time for the other checks.
-const checkTimeout = 30 * time.Minute
+const (
+	verdictHolds       verdict = "holds"
+	verdictDiffers     verdict = "differs"
+	verdictFails       verdict = "FAILS"
+	verdictNotChecked  verdict = "not checked"
+	verdictCannotCheck verdict = "cannot check"
+)
+
+// An outcome is a verdict with the observations that support it.
+type outcome struct {
+	verdict verdict
+	details []string
+}
+
+// inconclusiveError is the result of a check that has neither confirmed nor refuted its assumption.
+type inconclusiveError struct{ error }
+
+func inconclusive(format string, args ...any) error {
+	return inconclusiveError{fmt.Errorf(format, args...)}
+}
 
 // assume returns a step that checks an assumption. The run continues if the assumption is false.
 func assume(a assumption) step {
 	return step{name: "check: " + a.statement, assumption: &a, do: func(ctx context.Context, s *stage) error {
-		limited, cancel := context.WithTimeout(ctx, checkTimeout)
-		defer cancel()
-		if err := a.check(limited, s); ctx.Err() == nil && !errors.Is(err, errNotChecked) {
-			s.outcomes[&a] = err
+		s.observations = nil
+		err := a.check(ctx, s)
+		if cause := context.Cause(ctx); cause != nil && !errors.Is(cause, errStepTimeout) {
+			return cause // the end of the run says nothing about the assumption
 		}
-		return ctx.Err()
+		if err != nil {
+			s.observe("%v", err)
+		}
+		s.outcomes[&a] = outcome{a.judge(err), s.observations}
+		return nil
 	}}
 }
 
-// summary returns one line for each assumption among the steps. It also returns an error if the client
-// depends on an assumption that is false.
-func (s *stage) summary(steps []step) (string, error) {
-	var text strings.Builder
-	var failures []error
-	for _, step := range steps {
-		a := step.assumption
-		if a == nil {
-			continue
-		}
-		outcome, checked := s.outcomes[a]
-		result := "holds"
-		switch {
-		case !checked:
-			result = "not checked"
-		case outcome != nil && a.optional:
-			result = "differs"
-		case outcome != nil:
-			result = "FAILS"
-			failures = append(failures, fmt.Errorf("a required assumption is false: %s", a.statement))
-		}
-		fmt.Fprintf(&text, "%-12s %s\n", result, a.statement)
-		if outcome != nil {
-			fmt.Fprintf(&text, "%-12s   %s\n", "", pipeline.OneLine(outcome.Error()))
-		}
+func (a *assumption) judge(err error) verdict {
+	switch {
+	case err == nil:
+		return verdictHolds
+	case errors.As(err, new(inconclusiveError)):
+		return verdictNotChecked
+	case a.optional:
+		return verdictDiffers
 	}
-	return text.String(), errors.Join(failures...)
+	return verdictFails
+}
+
+// observe adds a line to the report, below the assumption that is being checked.
+func (s *stage) observe(format string, args ...any) {
+	s.observations = append(s.observations, fmt.Sprintf(format, args...))
+}
+
+// observeResponse adds the result of a request to the report.
+func (s *stage) observeResponse(err error) {
+	if status, code := statusOf(err); status != 0 {
+		s.observe("response: %d %s", status, code)
+	} else if err == nil {
+		s.observe("response: success")
+	}
 }
 
 // wantStatus returns nil if err is a response with the status, and otherwise what happened instead.
@@ -75,4 +91,14 @@ func wantStatus(err error, want int) error {
 		return err
 	}
 	return nil
+}
+
+// rejectsContent reports whether a cloud has considered a request and rejected it. An outage, a rate limit or a
+// rejected credential does not show what the cloud would have decided.
+func rejectsContent(err error) bool {
+	switch status, _ := statusOf(err); status {
+	case http.StatusBadRequest, http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusUnprocessableEntity:
+		return true
+	}
+	return false
 }

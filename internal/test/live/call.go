@@ -68,6 +68,10 @@ func (a *accounts) call(ctx context.Context, q request) ([]byte, error) {
 		return nil, fmt.Errorf("%s %s: %w", q.method, q.path, err)
 	}
 	_, err = poller.PollUntilDone(ctx, nil)
+	var failed *azcore.ResponseError
+	if errors.As(err, &failed) && failed.StatusCode == http.StatusNotFound && failed.RawResponse.Request.URL.Path == req.Raw().URL.Path {
+		return body, nil // the operation has succeeded, but the poller's final read is stale
+	}
 	return body, err
 }
 

@@ -34,7 +34,7 @@ func serve(t *testing.T, wrap func(http.Handler) http.Handler) *clouds {
 
 func serveWith(t *testing.T, wrap func(http.Handler) http.Handler, cluster simulator.Cluster) *clouds {
 	t.Helper()
-	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Durations: simulator.Durations{TokenLifetime: 100 * time.Hour}})
+	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), RateLimit: 100, Durations: simulator.Durations{TokenLifetime: 100 * time.Hour}})
 	c := &clouds{sim: sim, cluster: sim.AddCluster(cluster), authority: filepath.Join(t.TempDir(), "ca.pem")}
 	var handler http.Handler = sim
 	if wrap != nil {
@@ -63,12 +63,17 @@ func (c *clouds) environment(mode, folder string) []string {
 	account := c.sim.Account()
 	return []string{
 		"PATH=" + os.Getenv("PATH"), "HOME=" + folder, "SSL_CERT_FILE=" + c.authority,
-		envSwitch + "=" + mode, envFolder + "=" + folder, envPoll + "=1s",
+		envSwitch + "=" + mode, envFolder + "=" + folder, envPoll + "=1s", envConfirmAfter + "=24ms",
 		"AZURE_TENANT_ID=" + account.TenantID, "AZURE_CLIENT_ID=" + account.ClientID, "AZURE_CLIENT_SECRET=" + string(account.ClientSecret),
 		envSubscription + "=" + account.SubscriptionID, envAuthority + "=" + c.url, envManager + "=" + c.url,
 		envPublicKey + "=" + account.APIKey.Public, envPrivateKey + "=" + string(account.APIKey.Private),
 		envTiDBCloud + "=" + c.url, envCluster + "=" + c.cluster.ClusterID,
 	}
+}
+
+// azureAlone is the environment of a much shorter run, without TiDB Cloud.
+func (c *clouds) azureAlone(folder string) []string {
+	return without(c.environment("record", folder), envPublicKey, envPrivateKey, envCluster)
 }
 
 // without returns the environment without the variables.

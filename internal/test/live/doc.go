@@ -11,8 +11,11 @@
 // The suite makes one resource group with a random name and a tag, works within it, and
 // deletes it at the end, also after a failure and an interrupt. What a killed run left
 // behind is removed by the next one six hours later, or at once with
-// TIDBPRIVATELINK_LIVE=clean. The package sleeps nowhere: it polls as often as the
-// clouds ask with Retry-After.
+// TIDBPRIVATELINK_LIVE=clean. The steps stop early enough to clean up and report before
+// the timeout of go test.
+//
+// Each assumption is either a step, see assume, or an entry in uncheckable. Every check
+// needs a cloud in TestEachCheckCanFail that refutes it.
 //
 // A recording holds nothing but what an allow-list names, see scrubber, and is not
 // written if it holds a value of the environment's secrets, see guard.

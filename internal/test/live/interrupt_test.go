@@ -54,7 +54,7 @@ func TestInterrupted(t *testing.T) {
 	for name, moment := range map[string][2]string{
 		"group":      {"PUT", ""},
 		"network":    {"PUT", "/virtualNetworks/vnet"},
-		"endpoint":   {"PUT", "/privateEndpoints/to-tidb"},
+		"endpoint":   {"PUT", "/privateEndpoints/connected"},
 		"acceptance": {"POST", "/privateEndpointConnections"},
 		"removal":    {"DELETE", "/privateLinkServices/service"},
 	} {
@@ -67,6 +67,9 @@ func TestInterrupted(t *testing.T) {
 				}
 			})), t.TempDir()
 			cmd, out := command(t, c.environment("record", folder), "3h"), new(bytes.Buffer)
+			if name == "removal" {
+				cmd.Env = c.azureAlone(folder)
+			}
 			cmd.Stdout, cmd.Stderr = out, out
 			if err := start(t, cmd.Start, func() { process.Store(cmd.Process) }); err != nil {
 				t.Fatal(err)
@@ -119,8 +122,11 @@ func TestKilled(t *testing.T) {
 				t.Fatalf("%v are left, want one group with an endpoint", left)
 			}
 			c.age(t, left[0], later)
+			// The removal comes first, so the later run need not get further than its network.
+			must(t, c.sim.InjectFault(simulator.Fault{Method: "PUT", Path: "*/virtualNetworks/vnet", Kind: simulator.FaultKindRefuse, Status: 403, Times: -1}))
 			out, err := command(t, c.environment(name, folder), "3h").CombinedOutput()
-			if err != nil || !strings.Contains(string(out), "removing "+left[0]) {
+			continued := err == nil || strings.Contains(string(out), "make the network: ")
+			if !continued || !strings.Contains(string(out), "removing "+left[0]) {
 				t.Errorf("%v\n%s", err, out)
 			}
 			if left := c.groups(t); len(left) != 0 {
@@ -133,7 +139,7 @@ func TestKilled(t *testing.T) {
 		t.Parallel()
 		c, folder := serve(t, nil), t.TempDir()
 		c.group(t, prefix+"abcdef", time.Now())
-		out, err := command(t, without(c.environment("record", folder), envPublicKey, envPrivateKey, envCluster), "3h").CombinedOutput()
+		out, err := command(t, c.azureAlone(folder), "3h").CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "is left alone") {
 			t.Errorf("%v\n%s", err, out)
 		}
@@ -171,7 +177,7 @@ func TestFailed(t *testing.T) {
 	if err := c.sim.InjectFault(simulator.Fault{Method: "PUT", Path: "*/privateLinkServices/service", Kind: simulator.FaultKindRefuse, Status: 403}); err != nil {
 		t.Fatal(err)
 	}
-	out, err := command(t, c.environment("record", folder), "3h").CombinedOutput()
+	out, err := command(t, c.azureAlone(folder), "3h").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "make a private link service: ") {
 		t.Errorf("%v\n%s", err, out)
 	}

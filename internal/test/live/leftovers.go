@@ -10,11 +10,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // abandoned is the age from which another run's resources are taken for what a killed
-// run left behind. No run lasts as long: see needed.
+// run left behind. No run lasts as long: see timeForSteps.
 const abandoned = 6 * time.Hour
 
 // leftover is a resource group of a run.
@@ -86,15 +89,18 @@ func (a *accounts) remove(ctx context.Context, s *settings, group string) error 
 }
 
 // unregister deletes the connections of a group's endpoints from all node groups of the
-// cluster.
+// cluster. It leaves half of the cleanup's time for the resource group.
 func (a *accounts) unregister(ctx context.Context, s *settings, group string) error {
+	ctx, cancel := context.WithTimeout(ctx, removal/2)
+	defer cancel()
+	within := strings.ToLower("/subscriptions/" + s.subscription + "/resourceGroups/" + group + "/")
 	for pager := a.tidb.NewListNodeGroupsPager(s.cluster, nil); pager.More(); {
 		page, err := pager.NextPage(ctx)
 		if err != nil {
 			return err
 		}
 		for _, g := range page.TidbNodeGroups {
-			if err := a.unregisterFrom(ctx, s.cluster, g.TidbNodeGroupID, group); err != nil {
+			if err := a.unregisterFrom(ctx, endpoint.NodeGroupID{Cluster: s.cluster, ID: g.TidbNodeGroupID}, within); err != nil {
 				return err
 			}
 		}
@@ -102,31 +108,30 @@ func (a *accounts) unregister(ctx context.Context, s *settings, group string) er
 	return nil
 }
 
-func (a *accounts) unregisterFrom(ctx context.Context, cluster, nodeGroup, group string) error {
-	within := strings.ToLower("/resourceGroups/" + group + "/")
-	for pager := a.tidb.NewListPrivateEndpointConnectionsPager(cluster, nodeGroup, &tidbcloud.ListPrivateEndpointConnectionsOptions{PageSize: 100}); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return err
+// unregisterFrom begins every deletion before it waits, so that one that fails or never
+// finishes does not prevent the others.
+func (a *accounts) unregisterFrom(ctx context.Context, group endpoint.NodeGroupID, within string) error {
+	all, err := a.registrations(ctx, group, "")
+	problems := []error{err}
+	var deletions []*runtime.Poller[tidbcloud.DeletePrivateEndpointConnectionResponse]
+	for _, c := range all {
+		if !strings.HasPrefix(strings.ToLower(c.EndpointID), within) {
+			continue
 		}
-		for _, c := range page.PrivateEndpointConnections {
-			// One that was only discovered goes with the endpoint, and may have no ID.
-			if !strings.Contains(strings.ToLower(c.EndpointID), within) || c.PrivateEndpointConnectionID == "" {
-				continue
-			}
-			poller, err := a.tidb.BeginDeletePrivateEndpointConnection(ctx, cluster, nodeGroup, c.PrivateEndpointConnectionID, nil)
-			if errors.Is(err, tidbcloud.ErrNotFound) {
-				continue
-			}
-			if err != nil {
-				return err
-			}
-			if _, err := poller.PollUntilDone(ctx, nil); err != nil {
-				return err
-			}
+		deletion, err := a.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, c.PrivateEndpointConnectionID, nil)
+		switch {
+		case err == nil:
+			deletions = append(deletions, deletion)
+		case c.EndpointState == tidbcloud.EndpointStateDiscovered: // it goes with the endpoint, and may have no ID
+		case !errors.Is(err, tidbcloud.ErrNotFound):
+			problems = append(problems, err)
 		}
 	}
-	return nil
+	for _, deletion := range deletions {
+		_, err := deletion.PollUntilDone(ctx, nil)
+		problems = append(problems, err)
+	}
+	return errors.Join(problems...)
 }
 
 // clean removes what earlier runs have left behind: all of it, or only what is

@@ -36,7 +36,12 @@ func TestLive(t *testing.T) {
 			t.Fatal(err)
 		}
 	case "record":
-		got, err := record(ctx, s, t.Logf)
+		credential, err := s.signIn()
+		if err != nil {
+			t.Fatal(err)
+		}
+		deadline, _ := t.Deadline()
+		got, err := record(ctx, s, surroundings{credential, newTransport(), os.Environ(), deadline}, t.Logf)
 		if got.file != "" {
 			t.Logf("%d interactions are in %s: read it before you publish it", got.kept, got.file)
 		}

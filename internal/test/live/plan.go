@@ -27,15 +27,13 @@ func plan(s *settings) string {
 	fmt.Fprintf(&b, "In subscription %s the suite makes the resource group %s<6 random characters>, with the tag %s,\n", s.subscription, prefix, tagName)
 	b.WriteString("two virtual networks, a load balancer, a private link service and private endpoints in it, and deletes the group at the end.\n")
 	if s.withTiDBCloud() {
-		fmt.Fprintf(&b, "It connects four private endpoints to cluster %s and disconnects them again. It makes no cluster, and changes nothing else of this one.\n", s.cluster)
+		fmt.Fprintf(&b, "It connects five private endpoints to cluster %s and disconnects them again, and rejects a sixth. It makes no cluster, and changes nothing else of this one.\n", s.cluster)
 	} else {
 		fmt.Fprintf(&b, "The part with TiDB Cloud is left out: it needs %s, %s and %s.\n", envPublicKey, envPrivateKey, envCluster)
 	}
-	minutes, total := 20, 0.0
-	if s.withTiDBCloud() {
-		minutes = 60
-	}
-	fmt.Fprintf(&b, "It takes about %d minutes, up to two hours, and costs about:\n", minutes)
+	total := 0.0
+	fmt.Fprintf(&b, "It stops its steps %.0f minutes before the timeout of go test, to clean up and report.\n", reserve.Minutes())
+	fmt.Fprintf(&b, "It takes about %.0f minutes, and costs about:\n", s.estimate().Minutes())
 	for _, p := range prices {
 		fmt.Fprintf(&b, "  $%.3f an hour: %s\n", p.each, p.what)
 		total += p.each

@@ -3,7 +3,6 @@ package live
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 
@@ -55,14 +54,18 @@ func (a *accounts) registered(ctx context.Context, subscription string) error {
 }
 
 // mayAccept checks that the API key may accept endpoints, by asking about one that does
-// not exist.
+// not exist. A denial could also be about that endpoint, which a step reports, so it counts
+// only if TiDB Cloud also denies a request that has no resource ID to look up.
 func (a *accounts) mayAccept(ctx context.Context, subscription string, group endpoint.NodeGroupID) error {
 	missing := privatelink.PrivateEndpointID{SubscriptionID: subscription, ResourceGroupName: prefix + "missing", Name: "missing"}
-	err := a.tidb.ValidatePrivateEndpointConnection(ctx, group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
-		EndpointID: missing.String(), PrivateIPAddress: "10.90.0.9",
-	}, nil)
-	if errors.Is(err, tidbcloud.ErrPermission) {
-		return fmt.Errorf("the API key may not accept endpoints: %w", err)
+	var err error
+	for _, id := range []string{missing.String(), missing.Name} {
+		err = a.tidb.ValidatePrivateEndpointConnection(ctx, group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
+			EndpointID: id, PrivateIPAddress: "10.90.0.9",
+		}, nil)
+		if _, code := statusOf(err); code != codeKeyDenied {
+			return nil // what else is wrong, the steps show
+		}
 	}
-	return nil // what else is wrong, the steps show
+	return fmt.Errorf("the API key may not accept endpoints: %w\nIf it has an owner role, report that this assumption is false: %s", err, sparesTheKey)
 }

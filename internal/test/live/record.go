@@ -4,17 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
-// suite is all steps in their order.
-var suite = slices.Concat(setUp, everydayCalls, ownService, conditionalRequests, fourSteps, tearDown)
-
-// removal is how long the removal at the end may take.
-const removal = 30 * time.Minute
+// surroundings are what a run takes from its process.
+type surroundings struct {
+	credential azcore.TokenCredential
+	transport  policy.Transporter
+	variables  []string  // in the form of os.Environ
+	deadline   time.Time // when go test ends the process, or zero
+}
 
 // result is what came of a run.
 type result struct {
@@ -27,12 +31,11 @@ type result struct {
 // record runs the suite and writes the recording, also of a run that failed or was
 // interrupted. What the suite made is removed in any case, for which a ctx that has
 // ended does not matter.
-func record(ctx context.Context, s settings, log func(string, ...any)) (_ result, err error) {
-	credential, err := s.signIn()
-	if err != nil {
-		return result{}, err
-	}
-	plain, err := s.open(credential, newTransport())
+func record(ctx context.Context, s settings, from surroundings, log func(string, ...any)) (_ result, err error) {
+	available := timeForSteps(from.deadline)
+	ctx, stop := context.WithTimeoutCause(ctx, available, errOutOfTime)
+	defer stop()
+	plain, err := s.open(from.credential, from.transport)
 	if err != nil {
 		return result{}, err
 	}
@@ -41,22 +44,24 @@ func record(ctx context.Context, s settings, log func(string, ...any)) (_ result
 		return result{}, err
 	}
 	log("%s", plan(&s))
+	if available < s.estimate() {
+		log("warning: the steps must stop after %v, so some may not run; use -timeout 3h", available.Round(time.Minute))
+	}
 	if err := plain.clean(ctx, &s, false, log); err != nil {
 		return result{}, err
 	}
 	run := newRun()
-	tape := &recorder{next: newTransport(), scrub: &scrubber{newReplacements(s.subscription, run, slices.Concat(ownNames, []string{s.region, s.otherRegion})), s.publicHosts()}}
-	recorded, err := s.open(credential, tape)
+	tape := &recorder{next: from.transport, scrub: &scrubber{newReplacements(s.subscription, run, slices.Concat(ownNames, []string{s.region, s.otherRegion})), s.publicHosts()}}
+	stage, err := newStage(ctx, tape, plain, s, run, log)
 	if err != nil {
 		return result{}, err
 	}
 	secrets := guard{}
-	secrets.addEnvironment(os.Environ())
+	secrets.addEnvironment(from.variables)
 	secrets.add("the subscription", s.subscription)
 	secrets.addToken(token)
 	secrets.add("the random part of the run's names", run)
 
-	stage := newStage(recorded, plain, s, run, log)
 	defer func() {
 		after, cancel := context.WithTimeout(context.WithoutCancel(ctx), removal)
 		defer cancel()
@@ -64,7 +69,7 @@ func record(ctx context.Context, s settings, log func(string, ...any)) (_ result
 			err = errors.Join(err, fmt.Errorf("remove what the run has made: %w; later %s=clean does it", removed, envSwitch))
 		}
 	}()
-	played := stage.play(ctx, suite)
+	played := stage.playSuite(ctx)
 	summary, refuted := stage.summary(suite)
 	out := result{summary: summary, kept: len(tape.interactions()), findings: stage.findings}
 	file := filepath.Join(s.folder, s.recordingName(time.Now()))

@@ -102,7 +102,7 @@ func TestGuardedSecret(t *testing.T) {
 			next.ServeHTTP(w, r)
 		})
 	}), t.TempDir()
-	out, err := command(t, append(c.environment("record", folder), "DEPLOY_TOKEN="+value), "3h").CombinedOutput()
+	out, err := command(t, append(c.azureAlone(folder), "DEPLOY_TOKEN="+value), "3h").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "holds the variable DEPLOY_TOKEN") || strings.Contains(string(out), value) {
 		t.Errorf("%v\n%s", err, out)
 	}

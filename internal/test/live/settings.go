@@ -3,6 +3,7 @@ package live
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"regexp"
 	"strings"
@@ -20,6 +21,8 @@ const (
 	envRegion = "TIDBPRIVATELINK_LIVE_REGION"
 	envOther  = "TIDBPRIVATELINK_LIVE_OTHER_REGION"
 
+	envConfirmAfter = "TIDBPRIVATELINK_LIVE_CONFIRM_AFTER"
+
 	envSubscription = "AZURE_SUBSCRIPTION_ID"
 	envAuthority    = "AZURE_AUTHORITY_HOST"
 	envManager      = "ARM_ENDPOINT"
@@ -30,7 +33,7 @@ const (
 	envNodeGroup    = "TIDBCLOUD_NODE_GROUP_ID"
 )
 
-// needed is the time that a run has to have: about 50 minutes, and the cleanup (assumed).
+// needed is the least time that a run has to have: enough for the Azure steps and the cleanup.
 const needed = time.Hour
 
 // settings are what a run needs to know.
@@ -44,10 +47,21 @@ type settings struct {
 	region, otherRegion string // Azure's names
 	folder              string
 	poll                time.Duration // how often TiDB Cloud is asked while waiting; 0 for the default
+	confirmAfter        time.Duration // 0 for the default, which the real clouds always get
 }
 
 // withTiDBCloud reports whether the part with TiDB Cloud is to run.
 func (s *settings) withTiDBCloud() bool { return s.publicKey != "" }
+
+// simulated reports whether every cloud that the run uses is on this machine.
+func (s *settings) simulated() bool {
+	return isLoopback(s.manager) && (!s.withTiDBCloud() || isLoopback(s.tidbCloud))
+}
+
+func isLoopback(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback())
+}
 
 var azureRegion = regexp.MustCompile(`^[a-z]+[0-9]?$`)
 
@@ -90,6 +104,15 @@ func read(getenv func(string) string) (settings, error) {
 			wrong("%s is not a time of a second or more, such as 10s", envPoll)
 		}
 		s.poll = poll
+	}
+	if text := getenv(envConfirmAfter); text != "" {
+		var err error
+		if s.confirmAfter, err = time.ParseDuration(text); err != nil || s.confirmAfter <= 0 {
+			wrong("%s is not a positive duration, such as 2s", envConfirmAfter)
+		}
+		if !s.simulated() {
+			wrong("%s is only for a simulator on this machine: unset it", envConfirmAfter)
+		}
 	}
 	if s.folder == "" {
 		s.folder = "recordings"

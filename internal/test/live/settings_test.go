@@ -18,10 +18,14 @@ func TestMissing(t *testing.T) {
 		env  map[string]string
 		want []string // parts of the error; nil for none
 	}{
-		"Azure alone": {map[string]string{envSubscription: subscription}, nil},
-		"both":        {map[string]string{envSubscription: subscription, envPublicKey: "p", envPrivateKey: "k", envCluster: "1"}, nil},
-		"nothing":     {nil, []string{envSubscription + " is not a subscription's ID"}},
-		"half a key":  {map[string]string{envSubscription: subscription, envPublicKey: "p"}, []string{envPrivateKey + " is not set", envCluster + " is not set"}},
+		"Azure alone":            {map[string]string{envSubscription: subscription}, nil},
+		"both":                   {map[string]string{envSubscription: subscription, envPublicKey: "p", envPrivateKey: "k", envCluster: "1"}, nil},
+		"nothing":                {nil, []string{envSubscription + " is not a subscription's ID"}},
+		"half a key":             {map[string]string{envSubscription: subscription, envPublicKey: "p"}, []string{envPrivateKey + " is not set", envCluster + " is not set"}},
+		"short waits with Azure": {map[string]string{envSubscription: subscription, envConfirmAfter: "0s"}, []string{"not a positive duration", "only for a simulator"}},
+		"short waits with TiDB Cloud": {
+			map[string]string{envManager: "https://localhost:1", envPublicKey: "p", envConfirmAfter: "1s"}, []string{"only for a simulator"},
+		},
 		"all wrong": {
 			map[string]string{envSubscription: "mine", envManager: "http://x", envCluster: "1", envPoll: "soon", envRegion: "East US 2", envOther: "?"},
 			[]string{

@@ -7,6 +7,8 @@ import (
 	"os"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
@@ -22,18 +24,34 @@ type stage struct {
 
 	unrecorded *accounts
 	connected  *endpoint.EndpointSnapshot // the result of Connect, or nil if it has not succeeded
-	outcomes   map[*assumption]error
+	approval   approval
+	addresses  map[string]string // IP addresses by endpoint name
+
+	outcomes     map[*assumption]outcome
+	observations []string // of the current check
+	operations   []operation
+	lag          *lagMeter
 }
 
-func newStage(a, unrecorded *accounts, s settings, run string, log func(string, ...any)) *stage {
-	return &stage{accounts: a, unrecorded: unrecorded, outcomes: map[*assumption]error{}, settings: s, log: log, vars: map[string]string{
+// newStage returns a stage whose steps send through the transport. Its background reads end with ctx.
+func newStage(ctx context.Context, transport policy.Transporter, unrecorded *accounts, s settings, run string, log func(string, ...any)) (*stage, error) {
+	lag := newLagMeter(ctx, transport, unrecorded, s.confirmation())
+	a, err := s.open(unrecorded.credential, lag)
+	if err != nil {
+		return nil, err
+	}
+	vars := map[string]string{
 		"SUBSCRIPTION": "/subscriptions/" + s.subscription,
 		"GROUP":        "/subscriptions/" + s.subscription + "/resourceGroups/" + prefix + run,
 		"NETWORK":      "/subscriptions/" + s.subscription + "/resourceGroups/" + prefix + run + "/providers/Microsoft.Network",
 		"STRANGER":     "/subscriptions/11111111-2222-3333-4444-555555555555",
 		"REGION":       s.region, "OTHER": s.otherRegion,
 		"STARTED": time.Now().UTC().Format(time.RFC3339),
-	}}
+	}
+	return &stage{
+		accounts: a, unrecorded: unrecorded, lag: lag, settings: s, log: log, vars: vars,
+		addresses: map[string]string{}, outcomes: map[*assumption]outcome{},
+	}, nil
 }
 
 // step is one thing that the suite does.
@@ -53,7 +71,7 @@ func (s *stage) play(ctx context.Context, steps []step) error {
 			continue
 		}
 		began := time.Now()
-		err := step.do(ctx, s)
+		err := s.run(ctx, step)
 		s.log("%6.1f s  %s", time.Since(began).Seconds(), step.name)
 		if err != nil {
 			return fmt.Errorf("%s: %w", step.name, err)
@@ -81,16 +99,16 @@ func (s *stage) send(ctx context.Context, q request) ([]byte, error) {
 
 // done is a step whose request has to succeed.
 func done(name string, q request) step {
-	return step{name: name, do: func(ctx context.Context, s *stage) error {
+	return step{name: name, do: repeatedIfRead(q, func(ctx context.Context, s *stage) error {
 		_, err := s.send(ctx, q)
 		return err
-	}}
+	})}
 }
 
 // kept is a step whose request has to succeed and whose reply is kept: pick finds the
 // value of a variable in it.
 func kept(name string, q request, variable string, pick func(reply any) any) step {
-	return step{name: name, do: func(ctx context.Context, s *stage) error {
+	return step{name: name, do: repeatedIfRead(q, func(ctx context.Context, s *stage) error {
 		body, err := s.send(ctx, q)
 		if err != nil {
 			return err
@@ -105,7 +123,7 @@ func kept(name string, q request, variable string, pick func(reply any) any) ste
 		}
 		s.vars[variable] = value
 		return nil
-	}}
+	})}
 }
 
 // refused is a step whose request has to be refused. That the refusal is another one

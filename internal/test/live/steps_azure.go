@@ -1,6 +1,9 @@
 package live
 
-import "fmt"
+import (
+	"context"
+	"fmt"
+)
 
 // The api-versions that the steps use. They differ so that a recording shows several.
 const (
@@ -12,7 +15,8 @@ const (
 // ownNames are the names that the steps give: a recording keeps them.
 var ownNames = []string{
 	"vnet", "elsewhere", "endpoints", "services", "spare", "overlapping", "balancer", "front", "service", "missing",
-	"pending", "approved", "wrong-region", "to-tidb", "other-region", "mine", "tidb", "conditional", "none", "static", connectedName,
+	"pending", approvedName, "wrong-region", "to-tidb", "other-region", "mine", "tidb", "conditional", "none", "static", connectedName,
+	declinedName, aliasName,
 }
 
 // networkBody is a virtual network with a subnet for endpoints and one for services.
@@ -79,12 +83,14 @@ var ownService = []step{
 	done("read it by an older api-version", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: olderVersion}),
 	done("reject the connection", connection("Rejected")),
 	done("read the endpoint", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
-	observed("approve what was rejected", connection("Approved")),
+	assume(assumption{statement: "a Rejected connection cannot be approved again", optional: true, check: rejectionIsFinal}),
 	done("delete the connection from the service", request{method: "DELETE", path: "$NETWORK/privateLinkServices/service/privateEndpointConnections/$CONNECTION", version: netVersion}),
 	done("read the endpoint", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
 	done("delete the endpoint", request{method: "DELETE", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
 	refused("read it", 404, "ResourceNotFound", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
-	observed("delete it again", request{method: "DELETE", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
+	assume(assumption{statement: "deleting a private endpoint that does not exist succeeds", check: deletesMissingEndpoint}),
+	assume(assumption{statement: "Azure accepts a service's alias in place of its resource ID", check: acceptsAlias}),
+	{name: "delete that endpoint", do: func(ctx context.Context, s *stage) error { return s.deleteInAzure(ctx, aliasName) }},
 	done("list the group's endpoints", request{method: "GET", path: "$NETWORK/privateEndpoints", version: netVersion}),
 }
 

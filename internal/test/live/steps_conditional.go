@@ -37,18 +37,22 @@ func honorsIfMatch(unconditional request) func(context.Context, *stage) error {
 		if err := wantStatus(err, http.StatusPreconditionFailed); err != nil {
 			return err
 		}
-		body, err := s.send(ctx, conditionalGet)
-		if err != nil {
-			return err
-		}
-		var current struct{ ETag string }
-		if json.Unmarshal(body, &current) != nil || current.ETag == "" {
-			return errors.New("the endpoint has no ETag")
-		}
-		q.ifMatch = current.ETag
-		_, err = s.send(ctx, q)
+		return s.pastLag(ctx, func() error { return sendWithCurrentETag(ctx, s, q) })
+	}
+}
+
+func sendWithCurrentETag(ctx context.Context, s *stage, q request) error {
+	body, err := s.send(ctx, conditionalGet)
+	if err != nil {
 		return err
 	}
+	var current struct{ ETag string }
+	if json.Unmarshal(body, &current) != nil || current.ETag == "" {
+		return errors.New("the endpoint has no ETag")
+	}
+	q.ifMatch = current.ETag
+	_, err = s.send(ctx, q)
+	return err
 }
 
 // honorsIfNoneMatch checks that the request fails for an existing endpoint and succeeds for a new one.
@@ -64,8 +68,8 @@ func honorsIfNoneMatch(ctx context.Context, s *stage) error {
 
 func deletionIsVisible(ctx context.Context, s *stage) error {
 	// The endpoint still exists if Azure rejected the conditional deletion.
-	if _, err := s.send(ctx, conditionalDelete); err != nil {
-		return err
+	if err := s.deleteInAzure(ctx, "conditional"); err != nil {
+		return inconclusiveError{err}
 	}
 	_, err := s.send(ctx, conditionalGet)
 	return wantStatus(err, http.StatusNotFound)

@@ -3,22 +3,52 @@ package live
 import (
 	"context"
 	"fmt"
-
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"time"
 )
+
+// messageShowsDeletion deletes the connected endpoint in Azure. A removal that may not read Azure relies on the message.
+func messageShowsDeletion(ctx context.Context, s *stage) error {
+	if s.connected == nil {
+		return errNotConnected
+	}
+	before, err := s.require(ctx, connectedName, state.working)
+	if err != nil {
+		return err
+	}
+	if before.Message != "" {
+		return fmt.Errorf("the working endpoint has the message %q", before.Message)
+	}
+	if err := s.deleteInAzure(ctx, connectedName); err != nil {
+		return inconclusiveError{err}
+	}
+	began := time.Now()
+	// The client also recognizes the deletion if TiDB Cloud removes the registration.
+	after, err := s.eventually(ctx, connectedName, patience, func(e state) bool { return e.Message != "" || e.deleting() || e.unlisted() })
+	if err != nil {
+		return fmt.Errorf("no message was seen: %w", err)
+	}
+	s.observe("after %v, %v", since(began), after)
+	return nil
+}
 
 // successorSurvives re-creates the connected endpoint in Azure, and carries out the repair that the client advises.
 // If the assumption is false, the client advises a replacement next.
 func successorSurvives(ctx context.Context, s *stage) error {
 	if s.connected == nil {
-		return errNotChecked
+		return errNotConnected
 	}
-	if err := recreateInAzure(ctx, s); err != nil {
-		return fmt.Errorf("re-create the private endpoint: %w", err)
+	if err := s.deleteInAzure(ctx, connectedName); err != nil {
+		return inconclusiveError{err}
+	}
+	if err := s.requestAccess(ctx, connectedName); err != nil {
+		return inconclusive("re-create the private endpoint: %w", err)
 	}
 	successor, err := s.service.Endpoint(ctx, s.connected.ID.String(), nil)
 	if err != nil {
 		return err
+	}
+	if successor.Snapshot().Connection.ID != s.connected.Connection.ID {
+		return inconclusive("TiDB Cloud has already removed the old registration")
 	}
 	if err := successor.Unregister(ctx, nil); err != nil {
 		return err
@@ -28,27 +58,5 @@ func successorSurvives(ctx context.Context, s *stage) error {
 	}
 	err = successor.WaitUntilActive(ctx, nil)
 	*s.connected = successor.Snapshot() // the next check deletes the new registration
-	return err
-}
-
-func recreateInAzure(ctx context.Context, s *stage) error {
-	old := s.connected
-	service, err := privatelink.ParsePrivateLinkServiceID(old.ServiceID)
-	if err != nil {
-		return err
-	}
-	deletion, err := s.azure.BeginDeletePrivateEndpoint(ctx, old.ID, nil)
-	if err != nil {
-		return err
-	}
-	if _, err := deletion.PollUntilDone(ctx, nil); err != nil {
-		return err
-	}
-	parameters := privatelink.PrivateEndpointParameters{Location: old.Region, SubnetID: old.SubnetID, Service: service}
-	creation, err := s.azure.BeginCreatePrivateEndpoint(ctx, old.ID, parameters, nil)
-	if err != nil {
-		return err
-	}
-	_, err = creation.PollUntilDone(ctx, nil)
 	return err
 }

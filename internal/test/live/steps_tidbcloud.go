@@ -17,6 +17,7 @@ const otherRegionBody = `{"location":"$OTHER","properties":{"subnet":{"id":"$NET
 
 // fourSteps are the four steps of TiDB Cloud's page and what is refused on the way.
 var fourSteps = withTiDBCloud([]step{
+	{name: "find the endpoint service", do: findService},
 	{name: "read the cluster with a wrong key", do: func(ctx context.Context, s *stage) error {
 		_, err := s.wrongKey.GetCluster(ctx, s.settings.cluster, nil)
 		return s.isRefusal("a wrong key", err, tidbcloud.ErrAuthentication)
@@ -38,12 +39,13 @@ var fourSteps = withTiDBCloud([]step{
 		return s.isRefusal("an endpoint in another region", s.validate(ctx, "other-region", "10.91.0.4"), tidbcloud.ErrInvalidArgument)
 	}},
 	observed("delete it", request{method: "DELETE", path: "$NETWORK/privateEndpoints/other-region", version: netVersion}),
-	{name: "make the endpoint", do: makeEndpoint},
+	{name: "create an endpoint for the four steps", do: makeEndpoint},
 	{name: "list what TiDB Cloud has discovered", do: listEndpoints},
 	{name: "verify the endpoint", do: verify},
 	{name: "accept it", do: func(ctx context.Context, s *stage) error { return s.endpoint.Accept(ctx, nil) }},
 	{name: "accept it again", do: acceptAgain},
 	{name: "wait until it is active", do: func(ctx context.Context, s *stage) error { return s.endpoint.WaitUntilActive(ctx, nil) }},
+	assume(assumption{statement: "an endpoint that is accepted twice has one registration", check: hasOneRegistration}),
 	{name: "inspect it from this machine", do: inspect},
 	{name: "disconnect it", do: func(ctx context.Context, s *stage) error { return s.endpoints.Disconnect(ctx, s.spec(), nil) }},
 	{name: "list what is left", do: listEndpoints},
@@ -95,11 +97,7 @@ func (s *stage) id(name string) privatelink.PrivateEndpointID {
 }
 
 func (s *stage) spec() endpoint.Spec {
-	id := s.id("to-tidb")
-	return endpoint.Spec{
-		NodeGroup: s.service.Snapshot().NodeGroup, EndpointID: id, RequestMessage: "please",
-		SubnetID: privatelink.SubnetID{SubscriptionID: id.SubscriptionID, ResourceGroupName: id.ResourceGroupName, VirtualNetworkName: "vnet", Name: "endpoints"},
-	}
+	return endpoint.Spec{NodeGroup: s.service.Snapshot().NodeGroup, EndpointID: s.id("to-tidb"), SubnetID: s.subnet(), RequestMessage: "please"}
 }
 
 func (s *stage) validate(ctx context.Context, name, address string) error {
@@ -135,10 +133,8 @@ func verify(ctx context.Context, s *stage) error {
 
 // acceptAgain sends what a client sends that does not know of the first acceptance.
 func acceptAgain(ctx context.Context, s *stage) error {
-	group, seen := s.service.Snapshot().NodeGroup, s.endpoint.Snapshot()
-	_, err := s.tidb.CreatePrivateEndpointConnection(ctx, group.Cluster, group.ID, tidbcloud.CreatePrivateEndpointConnectionParameters{
-		EndpointID: seen.ID.String(), PrivateIPAddress: seen.PrivateIPAddress,
-	}, nil)
+	seen := s.endpoint.Snapshot()
+	err := s.register(ctx, seen.ID.Name, seen.PrivateIPAddress)
 	if status, code := statusOf(err); err == nil || status != 0 {
 		s.log("          observed: %d %s", status, code)
 		return nil

@@ -1,0 +1,159 @@
+package live
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+var verdictLine = regexp.MustCompile(`(?m)^ *(holds|differs|FAILS|not checked)  +\S`)
+
+// checkVerdicts counts the verdicts in a report.
+func checkVerdicts(t *testing.T, report string, want map[verdict]int) {
+	t.Helper()
+	got := map[verdict]int{}
+	for _, match := range verdictLine.FindAllStringSubmatch(report, -1) {
+		got[verdict(match[1])]++
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("verdicts (-want +got):\n%s\n%s", diff, report)
+	}
+}
+
+// A lag that the client tolerates appears in the report, and refutes nothing.
+func TestReport(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, began := newLocalClouds(t, nil), time.Now()
+		must(t, c.sim.SetReadLag(simulator.ReadLag{TiDBCloud: 20 * time.Second, Steady: true}))
+		got, err := c.record(3 * time.Hour)
+		must(t, err)
+		if took, estimate := time.Since(began), c.settings.estimate(); took > estimate || took < estimate/2 {
+			t.Errorf("the run took %v, but the estimate is %v", took, estimate)
+		}
+		const golden = "testdata/report.txt"
+		if *update {
+			must(t, os.WriteFile(golden, []byte(got.summary), 0o644))
+		}
+		want, err := os.ReadFile(golden)
+		must(t, err)
+		if diff := cmp.Diff(string(want), got.summary); diff != "" {
+			t.Errorf("report (-want +got):\n%s", diff)
+		}
+		recording, err := os.ReadFile(got.file)
+		must(t, err)
+		if !regexp.MustCompile(`"x-ratelimit-limit-minute":"100","x-ratelimit-remaining-minute":"\d+","x-ratelimit-reset":"\d+"`).Match(recording) {
+			t.Error("the recording lacks the rate limit headers")
+		}
+	})
+}
+
+// False assumptions and a failed step fail the run, but do not prevent the other checks or the cleanup.
+func TestFalseAssumptions(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		noService := sends("PUT", "/privateLinkServices/").then(azureError(403, "RequestDisallowedByPolicy"))
+		got, err := newLocalClouds(t, all(withoutDiscoveredIDs, resetHeader(), blamesTheKey, noService)).record(3 * time.Hour)
+		for _, want := range []string{"make a private link service: ", "Reject deletes it", "rate limit headers", sparesTheKey} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("the error lacks %q: %v", want, err)
+			}
+		}
+		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 23, verdictDiffers: 1, verdictFails: 3, verdictNotChecked: 8})
+	})
+}
+
+func TestStuckChecksLeaveTimeToCleanUp(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newLocalClouds(t, tidbRead.then(showState("ACTIVE", "PENDING")))
+		c.settings.poll = 5 * time.Minute
+		got, err := c.record(100 * time.Minute)
+		if !errors.Is(err, errOutOfTime) {
+			t.Errorf("got %v, want %v", err, errOutOfTime)
+		}
+		// Connect reaches its own timeout. The check that the deadline interrupts has refuted nothing.
+		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 6, verdictFails: 1, verdictNotChecked: 28})
+	})
+}
+
+func TestTimeForSteps(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		for deadline, want := range map[time.Time]time.Duration{
+			time.Now().Add(3 * time.Hour):  145 * time.Minute,
+			time.Now().Add(24 * time.Hour): 325 * time.Minute,
+			{}:                             325 * time.Minute,
+		} {
+			if got := timeForSteps(deadline); got != want {
+				t.Errorf("timeForSteps(%v) = %v, want %v", deadline, got, want)
+			}
+		}
+	})
+}
+
+// A deletion that never finishes prevents no other deletion. A group with the same name in another subscription stays.
+func TestCleanupWithStuckDeletion(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const group = prefix + "abcdef"
+		c := newLocalClouds(t, nil)
+		own := c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group})
+		other := c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group, SubscriptionID: c.sim.AddSubscription(simulator.AzureRoleContributor)})
+		for _, e := range []simulator.Endpoint{{Name: "stuck", SubnetID: own}, {Name: "second", SubnetID: own}, {Name: "foreign", SubnetID: other}} {
+			_, err := c.sim.AddEndpoint(e)
+			must(t, err)
+		}
+		c.differ = sends("DELETE", c.sim.Snapshot().Connections[0].ID).then(respond(200, `{}`))
+		a, err := c.settings.open(c.sim.Credential(), c)
+		must(t, err)
+		ctx, cancel := context.WithTimeout(t.Context(), removal)
+		defer cancel()
+		if err := a.remove(ctx, &c.settings, group); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v, want a timeout", err)
+		}
+		var left []string
+		for _, e := range c.sim.Snapshot().PrivateEndpoints {
+			left = append(left, "endpoint "+path.Base(e.ID))
+		}
+		for _, r := range c.sim.Snapshot().Connections {
+			left = append(left, "registration "+path.Base(r.EndpointID))
+		}
+		if diff := cmp.Diff([]string{"endpoint foreign", "registration stuck", "registration foreign"}, left); diff != "" {
+			t.Errorf("remaining (-want +got):\n%s", diff)
+		}
+	})
+}
+
+// Stale reads of Azure are measured, and fail no step. TestReport covers the writes to TiDB Cloud.
+func TestAzureLagIsMeasured(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newLocalClouds(t, nil)
+		must(t, c.sim.SetReadLag(simulator.ReadLag{Azure: 25 * time.Second, Steady: true}))
+		s := c.play(stepsNamed(t, "list its subnets", "find the endpoint service", "Connect returns", "tag update", "new message", "to decline"))
+		want := []visibility{
+			{"Azure: create connected", 15 * time.Second, 30 * time.Second},
+			{"TiDB Cloud: accept connected", never, 0},
+			{"Azure: update the tags of connected", 15 * time.Second, 30 * time.Second},
+			{"Azure: delete connected", 15 * time.Second, 30 * time.Second},
+			{"Azure: create declined", 15 * time.Second, 30 * time.Second},
+		}
+		if diff := cmp.Diff(want, s.lag.results(), cmp.AllowUnexported(visibility{})); diff != "" {
+			t.Errorf("(-want +got):\n%s", diff)
+		}
+	})
+}

@@ -1,0 +1,49 @@
+package live
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+)
+
+// summary returns the verdict on each assumption among the steps, followed by the assumptions that the suite
+// cannot check. It also returns an error if the client depends on an assumption that is false.
+func (s *stage) summary(steps []step) (string, error) {
+	var text strings.Builder
+	var failures []error
+	for _, step := range steps {
+		if step.assumption == nil {
+			continue
+		}
+		o := s.outcomeOf(step)
+		text.WriteString(o.format(step.assumption.statement))
+		if o.verdict == verdictFails {
+			failures = append(failures, fmt.Errorf("a required assumption is false: %s", step.assumption.statement))
+		}
+	}
+	for _, a := range uncheckable {
+		text.WriteString(outcome{verdictCannotCheck, []string{a.reason}}.format(a.statement))
+	}
+	return text.String(), errors.Join(failures...)
+}
+
+func (s *stage) outcomeOf(check step) outcome {
+	if o, ok := s.outcomes[check.assumption]; ok {
+		return o
+	}
+	if check.tidb && !s.settings.withTiDBCloud() {
+		return outcome{verdictNotChecked, []string{"TiDB Cloud is not configured"}}
+	}
+	return outcome{verdictNotChecked, []string{"an earlier step failed, or the run stopped early"}}
+}
+
+func (o outcome) format(statement string) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "%-13s %s\n", o.verdict, statement)
+	for _, detail := range o.details {
+		fmt.Fprintf(&text, "%-13s   %s\n", "", pipeline.OneLine(detail))
+	}
+	return text.String()
+}
