@@ -86,6 +86,15 @@ func TestLogShowsAzureErrors(t *testing.T) {
 	})
 }
 
+func TestLogShowsTheResourceGroupOfAWrongReference(t *testing.T) {
+	t.Parallel()
+	checkLog(t, "wrong_group", func(t *testing.T, c *endpointtest.Clouds) {
+		c.Spec.EndpointID = c.Spec.ID()
+		c.Spec.SubnetID.ResourceGroupName = "misspelled"
+		_ = createInRegion(t.Context(), c, "eastus2")
+	})
+}
+
 func TestLogReadsEveryErrorFormat(t *testing.T) {
 	t.Parallel()
 	checkLog(t, "error_formats", func(t *testing.T, c *endpointtest.Clouds) {

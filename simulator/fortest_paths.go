@@ -22,12 +22,12 @@ var azureIDInText = regexp.MustCompile(`(?i)/+subscriptions/[^\s'",]*[^\s'",.:;)
 
 // pathNames shortens the paths in one log, so that no short form stands for two resources.
 type pathNames struct {
-	owners    map[string]int  // number of resources by short form
-	requested map[string]bool // paths that the log has shown in full
+	owners map[string]int  // number of resources by short form
+	shown  map[string]bool // paths that the log has shown in full
 }
 
 func newPathNames(entries []logEntry) *pathNames {
-	names := &pathNames{owners: map[string]int{}, requested: map[string]bool{}}
+	names := &pathNames{owners: map[string]int{}, shown: map[string]bool{}}
 	counted := map[string]bool{}
 	for _, e := range entries {
 		for _, path := range append(azureIDInText.FindAllString(e.message, -1), e.Path, e.Resource) {
@@ -66,19 +66,39 @@ func (n *pathNames) short(path string) string {
 	return path
 }
 
-// shortenIDs shortens the Azure resource IDs in a message.
+// mention returns the whole path the first time, and its short form afterward.
+func (n *pathNames) mention(path string) string {
+	key := pathKey(path)
+	if n.shown[key] {
+		return n.short(path)
+	}
+	n.shown[key] = true
+	return path
+}
+
+// changed returns the resource of a state change. As in [Entry.String], a network resource is always
+// short, because the IDs of connections do not fit on a line.
+func (n *pathNames) changed(resource string) string {
+	if isNetwork := shortID(resource) != resource; isNetwork {
+		return n.short(resource)
+	}
+	return n.mention(resource)
+}
+
+// shortenIDs shortens the Azure resource IDs in a message that the log has already shown. Other IDs
+// stay whole, because a wrong subscription or resource group may be the cause of the error.
 func (n *pathNames) shortenIDs(message string) string {
-	return azureIDInText.ReplaceAllStringFunc(message, n.short)
+	return azureIDInText.ReplaceAllStringFunc(message, func(id string) string {
+		if n.shown[pathKey(id)] {
+			return n.short(id)
+		}
+		return id
+	})
 }
 
 // target returns a request's path, which is whole only the first time, and its query without the
 // API version.
 func (n *pathNames) target(path, query string) string {
-	if key := pathKey(path); n.requested[key] {
-		path = n.short(path)
-	} else {
-		n.requested[key] = true
-	}
 	parameters := slices.DeleteFunc(strings.Split(query, "&"), func(p string) bool { return strings.HasPrefix(p, "api-version=") })
-	return target(path, strings.Join(parameters, "&"))
+	return target(n.mention(path), strings.Join(parameters, "&"))
 }
