@@ -17,9 +17,13 @@ import (
 func TestInterruptedPruneRecovers(t *testing.T) {
 	t.Parallel()
 	testsize.SkipIfShort(t)
-	cases := testsize.Matrix(t, 4)
-	for _, delay := range []time.Duration{0, 5 * time.Second, 25 * time.Second, 45 * time.Second} {
+	cases := testsize.Table(t)
+	for row, delay := range []time.Duration{0, 5 * time.Second, 25 * time.Second, 45 * time.Second} {
 		for signals := 1; signals <= 2; signals++ {
+			if signals != 1+row%2 && !testsize.AllCases() {
+				cases.Omit() // by default, the delays alternate between one and two signals
+				continue
+			}
 			cases.Add(fmt.Sprint(signals, " after ", delay), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s, entries := largeFleet(t, 130)

@@ -25,7 +25,7 @@ const selectionSetup = `> SUB2 = sim AddSubscription role=Owner
 // endpoints, defaults and arguments. A changed cell changes what users' scripts delete.
 func TestSelectionTable(t *testing.T) {
 	t.Parallel()
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShortOrRace(t)
 	const (
 		inNetwork = "> must connect orders --subnet $SUBNET"
 		inApps    = "\n> must connect orders --subnet $APPS"

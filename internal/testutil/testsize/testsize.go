@@ -1,8 +1,8 @@
 // Package testsize selects how much the tests run. By default, tables run every case and generated
 // matrices run a fixed sample. With -short the tests also sample tables, and skip the runs that take
-// seconds. With -run they include every case. With TIDBPRIVATELINK_SLOW_TESTS=1 they add the full-size
-// runs behind the published figures. .ci/run does that for every package of the root module that would
-// otherwise leave out a case.
+// seconds. With -run they sample only the largest matrices. With TIDBPRIVATELINK_SLOW_TESTS=1 they run
+// every case, and the full-size runs behind the published figures. .ci/run does that for every package
+// of the root module that would otherwise leave out a case.
 package testsize
 
 import (
@@ -21,13 +21,23 @@ func SkipIfShort(t testing.TB) {
 	}
 }
 
+// SkipIfShortOrRace skips a slow table that cannot be sampled, for example because its cases share a
+// golden file. Under the race detector, the table still runs if [AllCases] is true.
+func SkipIfShortOrRace(t testing.TB) {
+	t.Helper()
+	SkipIfShort(t)
+	if race.Enabled {
+		SkipUnlessAllCases(t)
+	}
+}
+
 // AllCases reports whether large matrices run every case. They do at full size, while golden files are
 // rewritten, and if -run selects the tests, so that a case that failed in CI can be run by its name.
 func AllCases() bool {
 	return Full() || flagValue("update") == "true" || flagValue("test.run") != ""
 }
 
-// SkipUnlessAllCases skips a large run that has no smaller sample, unless [AllCases] is true.
+// SkipUnlessAllCases skips a measurement or a test of a large input, unless [AllCases] is true.
 func SkipUnlessAllCases(t testing.TB) {
 	t.Helper()
 	SkipIfShort(t)

@@ -43,7 +43,7 @@ String and ConnectionString use the result of Get. Reconcile shows the state aft
 //   - A fleet file has no state during throttling. It waits for as long as a cloud throttles, so only the
 //     deadline ends the plan, and an interrupted plan has no entries.
 func TestReporting(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShortOrRace(t)
 	t.Parallel()
 	text := legend
 	for _, c := range conditions {

@@ -119,7 +119,7 @@ func TestReleaseKeepsAMemberWhoseLostDeletionWasSeen(t *testing.T) {
 // The context of a step ends while the read that confirms a member's error is finishing. The first
 // request of the next step fails. The test tries each read, because it does not know which one confirms.
 func TestInterruptedStepKeepsAnError(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShortOrRace(t)
 	run := func(w testbed, client *endpoint.Client, ctx context.Context, fleet *endpoint.Fleet) {
 		for {
 			step, err := client.StepFleet(ctx, fleet, nil)

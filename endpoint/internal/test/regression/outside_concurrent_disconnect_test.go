@@ -92,7 +92,7 @@ func TestEndpointIsNotReadyWhileTheResponseToItsDeletionIsSlow(t *testing.T) {
 // One request of a deletion or a replacement takes ten minutes. Meanwhile, the endpoint is deleted and
 // another team reuses its name. Whichever request it is, the other team keeps its endpoint.
 func TestNameReusedDuringASlowRequest(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShortOrRace(t)
 	t.Parallel()
 	calls := map[string]func(testbed) func(*endpoint.Client) error{
 		"Disconnect": func(w testbed) func(*endpoint.Client) error {

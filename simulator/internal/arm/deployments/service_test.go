@@ -52,7 +52,7 @@ func eachVariant(v any, set func(any), try func()) {
 // TestHostileValues previews and deploys malformed variants of a template over its resources. No
 // variant may cause a panic or a server error.
 func TestHostileValues(t *testing.T) {
-	testsize.SkipUnlessAllCases(t)
+	testsize.SkipIfShortOrRace(t)
 	t.Parallel()
 	var template any
 	if err := json.Unmarshal([]byte(service), &template); err != nil {
