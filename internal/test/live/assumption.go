@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 )
 
 // An assumption is a statement about a cloud that no recording confirms.
@@ -52,6 +53,7 @@ func assume(a assumption) step {
 			s.observe("%v", err)
 		}
 		s.outcomes[&a] = outcome{a.judge(err), s.observations}
+		s.log("%s", s.outcomes[&a].format(a.statement)) // the process may be killed before it prints the report
 		return nil
 	}}
 }
@@ -60,12 +62,23 @@ func (a *assumption) judge(err error) verdict {
 	switch {
 	case err == nil:
 		return verdictHolds
-	case errors.As(err, new(inconclusiveError)):
+	case errors.As(err, new(inconclusiveError)), isOutage(err):
 		return verdictNotChecked
 	case a.optional:
 		return verdictDiffers
 	}
 	return verdictFails
+}
+
+// isOutage reports whether a request got no decision from the cloud. A 500 may be the response to every such
+// request, and a step's timeout means that an operation has not finished, so neither is an outage.
+func isOutage(err error) bool {
+	switch status, _ := statusOf(err); status {
+	case http.StatusRequestTimeout, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return true
+	}
+	var network *url.Error
+	return errors.As(err, &network) && !errors.Is(network, errStepTimeout)
 }
 
 // observe adds a line to the report, below the assumption that is being checked.

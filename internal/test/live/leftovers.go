@@ -78,12 +78,13 @@ func (a *accounts) remove(ctx context.Context, s *settings, group string) error 
 	var problems []error
 	if s.withTiDBCloud() {
 		if err := a.unregister(ctx, s, group); err != nil {
-			problems = append(problems, fmt.Errorf("remove what TiDB Cloud has of %s: %w", group, err))
+			// A later cleanup cannot find the registrations, because it searches for resource groups.
+			problems = append(problems, fmt.Errorf("delete the registrations of the endpoints in %s: %w; delete them in the TiDB Cloud console", group, err))
 		}
 	}
 	_, err := a.call(ctx, request{method: http.MethodDelete, path: "/subscriptions/" + s.subscription + "/resourceGroups/" + group, version: groupVersion})
 	if status, _ := statusOf(err); err != nil && status != http.StatusNotFound {
-		problems = append(problems, fmt.Errorf("delete the resource group %s: %w; delete it in the portal", group, err))
+		problems = append(problems, fmt.Errorf("delete the resource group %s: %w; delete it in the portal or with %s=clean", group, err, envSwitch))
 	}
 	return errors.Join(problems...)
 }
@@ -94,18 +95,17 @@ func (a *accounts) unregister(ctx context.Context, s *settings, group string) er
 	ctx, cancel := context.WithTimeout(ctx, removal/2)
 	defer cancel()
 	within := strings.ToLower("/subscriptions/" + s.subscription + "/resourceGroups/" + group + "/")
+	var failed error
 	for pager := a.tidb.NewListNodeGroupsPager(s.cluster, nil); pager.More(); {
 		page, err := pager.NextPage(ctx)
 		if err != nil {
-			return err
+			return errors.Join(failed, err)
 		}
 		for _, g := range page.TidbNodeGroups {
-			if err := a.unregisterFrom(ctx, endpoint.NodeGroupID{Cluster: s.cluster, ID: g.TidbNodeGroupID}, within); err != nil {
-				return err
-			}
+			failed = errors.Join(failed, a.unregisterFrom(ctx, endpoint.NodeGroupID{Cluster: s.cluster, ID: g.TidbNodeGroupID}, within))
 		}
 	}
-	return nil
+	return failed
 }
 
 // unregisterFrom begins every deletion before it waits, so that one that fails or never

@@ -3,8 +3,10 @@ package live
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"os"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
@@ -35,7 +37,22 @@ func (s *settings) ready(ctx context.Context, a *accounts) (token string, _ erro
 		}
 	}
 	problems = append(problems, s.regions(region))
+	if err := checkWritable(s.folder); err != nil {
+		problems = append(problems, fmt.Errorf("prepare the recording: %w; set %s to a writable directory", err, envFolder))
+	}
 	return got.Token, sorted(problems)
+}
+
+// checkWritable finds out before the run whether its recording can be saved.
+func checkWritable(directory string) error {
+	if err := os.MkdirAll(directory, 0o755); err != nil {
+		return err
+	}
+	probe, err := os.CreateTemp(directory, ".recording-*")
+	if err != nil {
+		return err
+	}
+	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
 // registered checks that the subscription is there and may have networks.

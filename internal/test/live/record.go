@@ -66,7 +66,7 @@ func record(ctx context.Context, s settings, from surroundings, log func(string,
 		after, cancel := context.WithTimeout(context.WithoutCancel(ctx), removal)
 		defer cancel()
 		if removed := plain.remove(after, &s, prefix+run); removed != nil {
-			err = errors.Join(err, fmt.Errorf("remove what the run has made: %w; later %s=clean does it", removed, envSwitch))
+			err = errors.Join(err, fmt.Errorf("remove what the run has made: %w", removed))
 		}
 	}()
 	played := stage.playSuite(ctx)

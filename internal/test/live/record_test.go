@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"path"
 	"regexp"
@@ -58,6 +59,11 @@ func TestReport(t *testing.T) {
 		if !regexp.MustCompile(`"x-ratelimit-limit-minute":"100","x-ratelimit-remaining-minute":"\d+","x-ratelimit-reset":"\d+"`).Match(recording) {
 			t.Error("the recording lacks the rate limit headers")
 		}
+		for _, owners := range c.sim.Snapshot().PrivateEndpoints {
+			if strings.Contains(string(recording), `"`+owners.PrivateIPAddress+`\"`) {
+				t.Errorf("the recording contains the IP address of %s", owners.ID)
+			}
+		}
 	})
 }
 
@@ -65,14 +71,14 @@ func TestReport(t *testing.T) {
 func TestFalseAssumptions(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		noService := sends("PUT", "/privateLinkServices/").then(azureError(403, "RequestDisallowedByPolicy"))
-		got, err := newLocalClouds(t, all(withoutDiscoveredIDs, resetHeader(), blamesTheKey, noService)).record(3 * time.Hour)
-		for _, want := range []string{"make a private link service: ", "Reject deletes it", "rate limit headers", sparesTheKey} {
+		noTags := sends("PATCH", "/virtualNetworks/").then(azureError(403, "RequestDisallowedByPolicy"))
+		got, err := newLocalClouds(t, all(withoutDiscoveredIDs, resetHeader(), blamesTheKey, noTags)).record(3 * time.Hour)
+		for _, want := range []string{"tag the network: ", "Reject deletes it", "rate limit headers", sparesTheKey} {
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("the error lacks %q: %v", want, err)
 			}
 		}
-		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 23, verdictDiffers: 1, verdictFails: 3, verdictNotChecked: 8})
+		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 28, verdictDiffers: 2, verdictFails: 3, verdictNotChecked: 2})
 	})
 }
 
@@ -122,8 +128,8 @@ func TestCleanupWithStuckDeletion(t *testing.T) {
 		must(t, err)
 		ctx, cancel := context.WithTimeout(t.Context(), removal)
 		defer cancel()
-		if err := a.remove(ctx, &c.settings, group); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("got %v, want a timeout", err)
+		if err := a.remove(ctx, &c.settings, group); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "in the TiDB Cloud console") {
+			t.Errorf("got %v, want a timeout with a remedy", err)
 		}
 		var left []string
 		for _, e := range c.sim.Snapshot().PrivateEndpoints {
@@ -136,6 +142,35 @@ func TestCleanupWithStuckDeletion(t *testing.T) {
 			t.Errorf("remaining (-want +got):\n%s", diff)
 		}
 	})
+}
+
+func TestCleanupContinuesAfterFailedNodeGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const group = prefix + "abcdef"
+		c := newLocalClouds(t, all(
+			tidbRead.then(replace(`"tidbNodeGroups":\[`, `$0{"tidbNodeGroupId":"7"},`)),
+			sends("GET", "/tidbNodeGroups/7/").then(tidbError(400, 3)),
+		))
+		_, err := c.sim.AddEndpoint(simulator.Endpoint{Name: "own", SubnetID: c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group})})
+		must(t, err)
+		a, err := c.settings.open(c.sim.Credential(), c)
+		must(t, err)
+		must(t, wantStatus(a.remove(t.Context(), &c.settings, group), 400))
+		c.empty(t)
+	})
+}
+
+// A process that is killed prints no report, so the log must already contain the verdicts.
+func TestVerdictIsLoggedAtOnce(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	s := &stage{outcomes: map[*assumption]outcome{}, log: func(format string, args ...any) { fmt.Fprintf(&log, format, args...) }}
+	check := assume(assumption{statement: "it works", check: func(context.Context, *stage) error { return errors.New("it broke") }})
+	must(t, check.do(t.Context(), s))
+	if want := "FAILS         it works\n                it broke\n"; log.String() != want {
+		t.Errorf("logged %q, want %q", log.String(), want)
+	}
 }
 
 // Stale reads of Azure are measured, and fail no step. TestReport covers the writes to TiDB Cloud.

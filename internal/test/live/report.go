@@ -9,7 +9,7 @@ import (
 )
 
 // summary returns the verdict on each assumption among the steps, followed by the assumptions that the suite
-// cannot check. It also returns an error if the client depends on an assumption that is false.
+// cannot check. It also returns an error if the check of a required assumption has run and not confirmed it.
 func (s *stage) summary(steps []step) (string, error) {
 	var text strings.Builder
 	var failures []error
@@ -19,7 +19,10 @@ func (s *stage) summary(steps []step) (string, error) {
 		}
 		o := s.outcomeOf(step)
 		text.WriteString(o.format(step.assumption.statement))
-		if o.verdict == verdictFails {
+		switch _, ran := s.outcomes[step.assumption]; {
+		case o.verdict == verdictNotChecked && ran && !step.assumption.optional:
+			failures = append(failures, fmt.Errorf("a required assumption could not be checked: %s", step.assumption.statement))
+		case o.verdict == verdictFails:
 			failures = append(failures, fmt.Errorf("a required assumption is false: %s", step.assumption.statement))
 		}
 	}

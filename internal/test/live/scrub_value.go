@@ -56,10 +56,13 @@ func (s *scrubber) object(member string, fields map[string]any) map[string]any {
 }
 
 // foreign reports whether a member of a list is a resource that the suite did not make:
-// a subscription may hold others.
+// a subscription or a node group may hold others.
 func (s *scrubber) foreign(element any) bool {
 	fields, _ := element.(map[string]any)
 	id, _ := fields["id"].(string)
+	if registered, ok := fields["endpointId"].(string); ok {
+		id = registered
+	}
 	_, rest, found := strings.Cut(strings.ToLower(id), "/resourcegroups/")
 	return found && !strings.Contains(rest, s.run)
 }

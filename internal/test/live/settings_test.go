@@ -64,6 +64,7 @@ func TestRefusesToBegin(t *testing.T) {
 		"no right":          {nil, "3h", []string{"the API key may not accept endpoints"}},
 		"no provider":       {nil, "3h", []string{"az provider register -n Microsoft.Network"}},
 		"no time":           {[]string{envSubscription + "="}, "10m", []string{"-timeout 3h", envSubscription}},
+		"no directory":      {[]string{envFolder + "=settings.go/recordings"}, "3h", []string{"set " + envFolder + " to a writable directory"}},
 		"no such mode":      {[]string{envSwitch + "=go"}, "3h", []string{"set it to plan, record or clean"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -91,7 +91,11 @@ func verifyByKey(ctx context.Context, s *stage) error {
 		return err
 	}
 	s.approval.verified = report.OK()
-	return report.Err()
+	// A report contains codes instead of the responses that isOutage needs.
+	if err = report.Err(); errors.Is(err, endpoint.CodeUnavailable) || errors.Is(err, endpoint.CodeRateLimited) {
+		return inconclusiveError{err}
+	}
+	return err
 }
 
 func verifyRegistersNothing(ctx context.Context, s *stage) error {

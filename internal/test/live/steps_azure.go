@@ -83,11 +83,16 @@ var ownService = []step{
 	done("read it by an older api-version", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: olderVersion}),
 	done("reject the connection", connection("Rejected")),
 	done("read the endpoint", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
+	// If this is false, the client advises a replacement where an approval would have been enough.
 	assume(assumption{statement: "a Rejected connection cannot be approved again", optional: true, check: rejectionIsFinal}),
 	done("delete the connection from the service", request{method: "DELETE", path: "$NETWORK/privateLinkServices/service/privateEndpointConnections/$CONNECTION", version: netVersion}),
 	done("read the endpoint", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
 	done("delete the endpoint", request{method: "DELETE", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
 	refused("read it", 404, "ResourceNotFound", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}),
+}
+
+// deletionAndAlias needs only the service that ownService creates.
+var deletionAndAlias = []step{
 	assume(assumption{statement: "deleting a private endpoint that does not exist succeeds", check: deletesMissingEndpoint}),
 	assume(assumption{statement: "Azure accepts a service's alias in place of its resource ID", check: acceptsAlias}),
 	{name: "delete that endpoint", do: func(ctx context.Context, s *stage) error { return s.deleteInAzure(ctx, aliasName) }},

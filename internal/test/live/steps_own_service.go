@@ -37,7 +37,7 @@ func rejectionIsFinal(ctx context.Context, s *stage) error {
 }
 
 func deletesMissingEndpoint(ctx context.Context, s *stage) error {
-	_, err := s.send(ctx, request{method: http.MethodDelete, path: "$NETWORK/privateEndpoints/pending", version: netVersion})
+	_, err := s.send(ctx, request{method: http.MethodDelete, path: "$NETWORK/privateEndpoints/missing", version: netVersion})
 	return err
 }
 

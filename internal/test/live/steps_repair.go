@@ -15,8 +15,12 @@ func messageShowsDeletion(ctx context.Context, s *stage) error {
 	if err != nil {
 		return err
 	}
+	// A working registration can have a message (documented).
+	if before.Message != "" && s.connected.Connection.Message != "" {
+		return inconclusive("the working endpoint has always had the message %q, so the client ignores its messages", before.Message)
+	}
 	if before.Message != "" {
-		return fmt.Errorf("the working endpoint has the message %q", before.Message)
+		return fmt.Errorf("the working endpoint got the message %q", before.Message)
 	}
 	if err := s.deleteInAzure(ctx, connectedName); err != nil {
 		return inconclusiveError{err}

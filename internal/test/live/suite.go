@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// experiments need only setUp, so the failure of one does not prevent the others. The most important come first, in
-// case the run has to stop early.
-var experiments = [][]step{everydayCalls, approvals, slices.Concat(ownService, conditionalRequests), fourSteps}
+// experiments are groups of steps. A failed step ends only its own group. The most important come first, in case
+// the run has to stop early.
+var experiments = [][]step{everydayCalls, approvals, ownService, deletionAndAlias, conditionalRequests, fourSteps}
 
 // suite is all steps in their order.
 var suite = slices.Concat(setUp, slices.Concat(experiments...), measurements, tearDown)
