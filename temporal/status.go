@@ -134,8 +134,8 @@ type Member struct {
 	Message   string          `json:",omitempty"`
 	Looked    time.Time       `json:",omitzero"`
 	// Error is the text of the error that ended the work on the endpoint; "" if there is
-	// none. Unusable means that only a replacement helps: set a spec with
-	// MaxReplacements.
+	// none. Unusable means that the endpoint or its registration is broken, and Error
+	// describes the repair.
 	Error    string `json:",omitempty"`
 	Unusable bool   `json:",omitempty"`
 	// Code is the error's code, and Sentinels names the sentinels of package endpoint that it

@@ -86,7 +86,12 @@ func TestFailureScreens(t *testing.T) {
 		{"rejected, and the cluster is paused", inState("rejected", pauseCluster), []string{"inspect orders", "plan orders"}},
 		{"a fleet with two broken entries", afterSteps(brokenFleet), []string{fleet + " --dry-run"}},
 		{"two entries share a remedy", afterSteps(brokenFleet + "> sim RejectConnection endpointId=<$SUB/network/search>\n"), []string{fleet + " --dry-run", fleet}},
-		{"two entries share a cause", afterSteps(brokenFleet + "> sim DisconnectConnection endpointId=<$SUB/network/search>\n"), []string{fleet + " --dry-run"}},
+		{"two entries share a cause", afterSteps(brokenFleet + "> sim DisconnectConnection endpointId=<$SUB/network/search>\n"), []string{fleet + " --dry-run", fleet}},
+		{"a mistyped address", afterSteps("> must connect orders\n"), []string{"verify orders --no-azure --ip 10.0.0.99 --fail-fast"}},
+		{"never accepted, and the cluster is paused", inState("never accepted", pauseCluster), []string{"accept orders --fail-fast"}},
+		{"rejected before its acceptance", inState("never accepted", "> sim RejectConnection endpointId=<$SUB/network/orders>\n"), []string{
+			"connection-string orders", "accept orders --no-azure --ip 10.0.0.50 --fail-fast",
+		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSpecTest(t)

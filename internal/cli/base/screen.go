@@ -37,7 +37,7 @@ func (a *App) errorText(w problem.Words, problems []error) string {
 	for _, err := range problems {
 		p := w.Problem(err)
 		if a.OneScreen() && errors.Is(err, endpoint.ErrUnusable) { // in other errors, the ID can be the mistake
-			p.Text = output.Shortened(p.Text)
+			p.Text = output.Shortened(withoutOperation(p.Text, err))
 		}
 		failures = append(failures, output.Failure{Cause: plainLines(p.Text), Remedy: plainLines(p.Remedy)})
 	}
@@ -53,4 +53,15 @@ func (a *App) errorText(w problem.Words, problems []error) string {
 		}
 	}
 	return text.String()
+}
+
+// withoutOperation removes the operation and the resource from the text of a fleet entry's error, because the
+// entry's location has named the endpoint.
+func withoutOperation(text string, err error) string {
+	var cause *endpoint.Error
+	if !errors.As(err, &cause) {
+		return text
+	}
+	operation := endpoint.Error{Origin: cause.Origin, Op: cause.Op, Resource: cause.Resource}
+	return strings.Replace(text, ": "+operation.Problem(), ": ", 1)
 }

@@ -90,10 +90,12 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		return d, ctx.Err() // the exit code must still stop the caller's script
 	}
 	switch {
+	case c.app.OneScreen() && ctx.Err() == nil:
+		d.Footer = c.mergedCauses(ctx, items)
 	case err == nil, c.app.Quiet:
-	case c.app.OneScreen() && ctx.Err() != nil:
+	case c.app.OneScreen():
 		c.app.Causes = problems.Err()
-	case !c.app.OneScreen() && ctx.Err() == nil: // the progress has stated the causes
+	case ctx.Err() == nil: // the progress has stated the causes
 		verb := "connect"
 		if c.Adopt || c.AdoptFrom != "" {
 			verb = "connect or adopt"
@@ -102,6 +104,15 @@ func (c *command) apply(ctx context.Context) (*output.Document, error) {
 		err = &problem.ReportedError{Text: strings.Join(summary, ", and "), Err: err}
 	}
 	return d, err
+}
+
+// mergedCauses returns the causes of the failed items that the command's error only counts.
+func (c *command) mergedCauses(ctx context.Context, items []fleetrun.Item) string {
+	failed := slices.DeleteFunc(slices.Clone(items), func(item fleetrun.Item) bool { return item.Err == nil })
+	if merged := c.notInError(ctx, failed); len(merged) > 0 {
+		return "\n" + c.shortened(c.details(ctx, merged), items) + "\n"
+	}
+	return ""
 }
 
 // failedStatus returns the status of an entry that has failed. Its endpoint may still work.

@@ -103,7 +103,11 @@ func (c *command) screen(ctx context.Context, cluster string, summary fleetrun.S
 		distinguishNames(rows[1:], items)
 		table += output.Fitted(rows, width, colors)
 	}
-	review := output.Brief(c.shortened(c.review(ctx, summary, items, c.notInError(ctx, items)), items), width)
+	listed, detailed := items, c.notInError(ctx, items)
+	if fleetrun.Summarize(detailed).Errors == 0 { // the error lists every failed entry
+		listed = detailed
+	}
+	review := output.Brief(c.shortened(c.review(ctx, summary, listed, detailed), items), width)
 	if colors {
 		review = destructive.ReplaceAllString(review, "\x1b[1;31m$0\x1b[0m")
 	}
@@ -118,7 +122,7 @@ func (c *command) notInError(ctx context.Context, items []fleetrun.Item) []fleet
 	}
 	var stated fleetdoc.Problems
 	return slices.DeleteFunc(slices.Clone(items), func(item fleetrun.Item) bool {
-		all := true
+		all := item.Err != nil
 		for _, cause := range problem.Leaves(item.Err) {
 			all = stated.Add(item.Location, cause) && all
 		}

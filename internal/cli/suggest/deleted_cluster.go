@@ -71,7 +71,7 @@ func (s Suggester) AfterFleet(ctx context.Context, entries []fleetrun.Item) base
 		}
 	}
 	if len(ids) == 0 {
-		return base.Suggestion{}
+		return base.Suggestion{Hint: fleetHint(entries)}
 	}
 	purpose := "To delete the endpoints of the former cluster before you apply the file again"
 	if len(ids) > maxSelected {

@@ -22,6 +22,9 @@ func otherChecks(r endpoint.Report) (lines []string) {
 	if r.Reachable() && !slices.Contains(names[endpoint.OutcomeFailed], string(endpoint.CheckNameServer)) {
 		lines = append(lines, "This machine reaches the endpoint: yes")
 	}
+	if status := r.Endpoint.Connection.Status; azureSkipped(r.Endpoint) && !AwaitsDecision(status) { // no table shows it
+		lines = append(lines, "TiDB Cloud shows the endpoint as "+status.String())
+	}
 	if passed := names[endpoint.OutcomePassed]; passed != nil {
 		lines = append(lines, "Passed: "+strings.Join(passed, ", "))
 	}
