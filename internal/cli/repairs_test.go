@@ -224,3 +224,20 @@ func closingServer(context.Context, simulator.Destination) (net.Conn, error) {
 	near, far := net.Pipe()
 	return near, far.Close()
 }
+
+func TestRejectionPreviewAgreesWithTheRepair(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ state, flags, want string }{
+		{"acceptance failed", "", "the owner must re-create the private endpoint.\n"},
+		{"re-created after a failed acceptance", "", "so you can accept the endpoint afterward.\n"},
+		{"re-created after a failed acceptance", "--no-azure", "If the owner has already done so, accept it afterward.\n"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSpecTest(t)
+			inState(test.state, "")(s)
+			if r := s.command(step{words: s.split("reject orders --dry-run " + test.flags)}); !strings.HasSuffix(r.out, test.want) {
+				t.Errorf("%+v: got\n%s%s", test, r.out, r.log)
+			}
+		})
+	}
+}
