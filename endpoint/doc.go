@@ -134,7 +134,7 @@
 // The TiDB Cloud API cannot update a registration, and Azure cannot change an endpoint's target.
 // An endpoint whose connection is Rejected or Disconnected must be deleted and re-created. If the
 // registration is FAILED but the connection is Pending, keep the private endpoint, and call
-// [Endpoint.Reject] and then [Endpoint.Accept].
+// [Endpoint.Reject] and then [Endpoint.Accept]. Replace any other FAILED endpoint.
 //
 // An endpoint that was created with the service's alias is recognized as belonging to the
 // cluster only after TiDB Cloud lists it, initially as DISCOVERED.

@@ -23,7 +23,8 @@ type CreatePrivateEndpointConnectionParameters struct {
 	// that begins with a slash must be such an ID.
 	EndpointID string `json:"endpointId"`
 	// PrivateIPAddress is the private endpoint's address in its virtual network, for the
-	// DNS record that TiDB Cloud publishes. Azure only; "" sends none.
+	// DNS record that TiDB Cloud publishes. It applies only to Azure. If it is "", the
+	// connection can become ACTIVE, but its host name does not resolve.
 	PrivateIPAddress string `json:"privateIpAddress,omitempty"`
 }
 
