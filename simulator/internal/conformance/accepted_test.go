@@ -3,6 +3,7 @@ package conformance
 import (
 	"regexp"
 	"strings"
+	"testing"
 )
 
 type acceptedDifference struct {
@@ -158,6 +159,30 @@ var acceptedDifferences = []acceptedDifference{
 		regexp.MustCompile(`^GET [^?]*/v1beta1/clusters`), regexp.MustCompile(`\.(createdBy|version)$`),
 		"who made the recorded cluster, and of which version it is", nil,
 	},
+	{
+		regexp.MustCompile(`^GET [^?]*/v1beta1/clusters`), regexp.MustCompile(`\.endpoints\[\d+\]\.host$`),
+		"a node group can have its private host name from a registration that the recording omits",
+		func(want, got string) bool { return want == "<host>" && got == "" },
+	},
+}
+
+func TestHostOfOmittedRegistration(t *testing.T) {
+	t.Parallel()
+	const host = "body.tidbNodeSetting.tidbNodeGroups[0].endpoints[2].host"
+	known := acceptedIn(&interaction{Method: "GET", URL: "https://dedicated.tidbapi.com/v1beta1/clusters/1"})
+	for _, test := range []struct {
+		path, recorded, simulated string
+		want                      bool
+	}{
+		{host, "<host>", "", true},
+		{host, "", "<host>", false},
+		{host, "nothing", "", false},
+		{"body.privateEndpointConnections[0].host", "<host>", "", false},
+	} {
+		if got := known.has(test.path, test.recorded, test.simulated); got != test.want {
+			t.Errorf("%+v: got %v", test, got)
+		}
+	}
 }
 
 // onlyRecorded reports whether the simulator does not have the leaf.

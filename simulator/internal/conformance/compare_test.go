@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 )
 
 // compare compares one reply with the recorded one and counts the result.
@@ -80,8 +81,32 @@ func shorten(text string) string {
 	if err != nil {
 		return text
 	}
-	_, path, _ := strings.Cut(u.Path, "/subscriptions/"+zeroGUID)
-	return fmt.Sprintf("%.80s %s", path, u.Query().Get("api-version"))
+	path := azureScope.ReplaceAllString(u.Path, ".../")
+	return strings.TrimSpace(path + " " + u.Query().Get("api-version"))
+}
+
+// azureScope matches the start of a path, which most requests of a recording share.
+var azureScope = regexp.MustCompile(`(?i)^/subscriptions/` + zeroGUID + `/((resourceGroups/[^/]+/)?providers/)?`)
+
+func TestShorten(t *testing.T) {
+	t.Parallel()
+	const (
+		subscription  = "/subscriptions/" + zeroGUID
+		group         = subscription + "/resourceGroups/tidbprivatelink-live-000000"
+		subnet        = "Microsoft.Network/virtualNetworks/network/subnets/endpoints"
+		registrations = "/v1beta1/clusters/1/tidbNodeGroups/2/privateEndpointConnections"
+	)
+	for _, test := range []struct{ path, want string }{
+		{group + "/providers/" + subnet + "?api-version=2024-05-01", ".../" + subnet + " 2024-05-01"},
+		{group, ".../resourceGroups/tidbprivatelink-live-000000"},
+		{subscription, subscription},
+		{"/subscriptions/other/resourceGroups/a", "/subscriptions/other/resourceGroups/a"},
+		{registrations + "?pageSize=100", registrations},
+	} {
+		if got := shorten("https://example.com" + test.path); got != test.want {
+			t.Errorf("shorten(%s) = %q, want %q", test.path, got, test.want)
+		}
+	}
 }
 
 // typeOf returns the resource type that a URL is about.
