@@ -43,11 +43,12 @@ func (s *settings) cloudOptions() cloud.Configuration {
 }
 
 // publicHosts returns the names under which a recording knows the settings' clouds.
+// A host that serves both clouds gets Azure's name.
 func (s *settings) publicHosts() map[string]string {
 	hosts := map[string]string{}
-	for address, public := range map[string]string{s.manager: azureHost, s.tidbCloud: tidbCloudHost} {
-		if u, err := url.Parse(address); err == nil && u.Host != "" {
-			hosts[u.Host] = public
+	for _, api := range []struct{ address, public string }{{s.tidbCloud, tidbCloudHost}, {s.manager, azureHost}} {
+		if u, err := url.Parse(api.address); err == nil && u.Host != "" {
+			hosts[u.Host] = api.public
 		}
 	}
 	return hosts

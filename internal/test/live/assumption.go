@@ -88,10 +88,8 @@ func (s *stage) observe(format string, args ...any) {
 
 // observeResponse adds the result of a request to the report.
 func (s *stage) observeResponse(err error) {
-	if status, code := statusOf(err); status != 0 {
-		s.observe("response: %d %s", status, code)
-	} else if err == nil {
-		s.observe("response: success")
+	if response := describeResponse(err); response != "" {
+		s.observe("response: %s", response)
 	}
 }
 

@@ -16,7 +16,7 @@ func (s *stage) subnet() privatelink.SubnetID {
 
 // createInAzure creates a private endpoint and remembers its IP address.
 func (s *stage) createInAzure(ctx context.Context, name string, service privatelink.Service) error {
-	return s.timed("Azure: create "+name, func() error {
+	return s.timed("Azure: create "+endpointLabel(name), func() error {
 		parameters := privatelink.PrivateEndpointParameters{Location: s.settings.region, SubnetID: s.subnet(), Service: service}
 		creation, err := s.azure.BeginCreatePrivateEndpoint(ctx, s.id(name), parameters, nil)
 		if err != nil {
@@ -59,7 +59,7 @@ func (s *stage) deleteInAzure(ctx context.Context, name string) error {
 	if err != nil || deletion.Done() {
 		return err
 	}
-	return s.timed("Azure: delete "+name, func() error {
+	return s.timed("Azure: delete "+endpointLabel(name), func() error {
 		_, err := deletion.PollUntilDone(ctx, nil)
 		return err
 	})

@@ -24,7 +24,7 @@ type change struct {
 type changeDecoder struct {
 	reader    *accounts
 	endpoints map[string]endpointBody // the last response to a PUT, by endpoint name
-	accepted  map[string]string       // endpoint names by registration ID
+	accepted  map[string]string       // endpoint labels by registration ID
 }
 
 func newChangeDecoder(reader *accounts) changeDecoder {
@@ -78,7 +78,7 @@ func (d changeDecoder) written(at string, body []byte) *change {
 		action = "update the tags of "
 	}
 	d.endpoints[name] = want
-	return &change{"Azure: " + action + name, []string{at}, func(ctx context.Context) (bool, error) {
+	return &change{"Azure: " + action + endpointLabel(name), []string{at}, func(ctx context.Context) (bool, error) {
 		got, exists, err := d.readEndpoint(ctx, at)
 		return exists && got.shows(want), err
 	}}
@@ -87,7 +87,7 @@ func (d changeDecoder) written(at string, body []byte) *change {
 func (d changeDecoder) deleted(at string) *change {
 	name := path.Base(at)
 	delete(d.endpoints, name)
-	return &change{"Azure: delete " + name, []string{at}, func(ctx context.Context) (bool, error) {
+	return &change{"Azure: delete " + endpointLabel(name), []string{at}, func(ctx context.Context) (bool, error) {
 		got, exists, err := d.readEndpoint(ctx, at)
 		return !exists || got.Properties.ProvisioningState == "Deleting", err
 	}}
@@ -109,7 +109,7 @@ func (d changeDecoder) registered(group endpoint.NodeGroupID, at string, body []
 	if json.Unmarshal(body, &created) != nil || created.EndpointID == "" {
 		return nil
 	}
-	id, name := created.PrivateEndpointConnectionID, path.Base(created.EndpointID)
+	id, name := created.PrivateEndpointConnectionID, endpointLabel(path.Base(created.EndpointID))
 	d.accepted[id] = name
 	return &change{"TiDB Cloud: accept " + name, []string{at + "/" + id, created.EndpointID}, func(ctx context.Context) (bool, error) {
 		return d.listedUnless(ctx, group, id, tidbcloud.EndpointStateDiscovered)

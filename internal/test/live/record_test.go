@@ -181,14 +181,46 @@ func TestAzureLagIsMeasured(t *testing.T) {
 		must(t, c.sim.SetReadLag(simulator.ReadLag{Azure: 25 * time.Second, Steady: true}))
 		s := c.play(stepsNamed(t, "list its subnets", "find the endpoint service", "Connect returns", "tag update", "new message", "to decline"))
 		want := []visibility{
-			{"Azure: create connected", 15 * time.Second, 30 * time.Second},
-			{"TiDB Cloud: accept connected", never, 0},
-			{"Azure: update the tags of connected", 15 * time.Second, 30 * time.Second},
-			{"Azure: delete connected", 15 * time.Second, 30 * time.Second},
-			{"Azure: create declined", 15 * time.Second, 30 * time.Second},
+			{`Azure: create endpoint "connected"`, 15 * time.Second, 30 * time.Second},
+			{`TiDB Cloud: accept endpoint "connected"`, never, 0},
+			{`Azure: update the tags of endpoint "connected"`, 15 * time.Second, 30 * time.Second},
+			{`Azure: delete endpoint "connected"`, 15 * time.Second, 30 * time.Second},
+			{`Azure: create endpoint "declined"`, 15 * time.Second, 30 * time.Second},
 		}
 		if diff := cmp.Diff(want, s.lag.results(), cmp.AllowUnexported(visibility{})); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
 	})
+}
+
+func TestResponseIsLoggedAfterItsStep(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newLocalClouds(t, nil).play(nil)
+		var got []string
+		s.log = func(format string, args ...any) { got = append(got, fmt.Sprintf(format, args...)) }
+		list := request{method: "GET", path: "$NETWORK/virtualNetworks", version: netVersion}
+		missing := request{method: "GET", path: "$NETWORK/virtualNetworks/missing", version: netVersion}
+		now := time.Now().Format(time.TimeOnly)
+		must(t, s.play(t.Context(), []step{observed("list", list), observed("read", missing), refused("list again", 403, "Denied", list)}))
+		want := []string{
+			now + "  list", "          observed: success",
+			now + "  read", "          observed: 404 ResourceNotFound",
+			now + "  list again", "          unexpected: list again: success, expected 403 Denied",
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("log (-want +got):\n%s", diff)
+		}
+	})
+}
+
+func TestRecordingSeparatesCloudsOnOneHost(t *testing.T) {
+	t.Parallel()
+	const server = "https://127.0.0.1:4433"
+	s := &scrubber{hosts: (&settings{manager: server, tidbCloud: server}).publicHosts()}
+	for at, host := range map[string]string{"/subscriptions": azureHost, "/v1beta1/clusters": tidbCloudHost} {
+		if got, want := s.url(server+at), "https://"+host+at; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
 }

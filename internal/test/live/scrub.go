@@ -28,7 +28,7 @@ func (s *scrubber) url(text string) string {
 	if err != nil || u.Host == "" {
 		return redacted
 	}
-	out := url.URL{Scheme: "https", Host: s.host(u.Host), Path: s.path(u.Path)}
+	out := url.URL{Scheme: "https", Host: s.host(u.Host, u.Path), Path: s.path(u.Path)}
 	query := url.Values{}
 	for name, values := range u.Query() {
 		if shape, ok := allowedQuery[name]; ok && len(values) == 1 {
@@ -39,8 +39,11 @@ func (s *scrubber) url(text string) string {
 	return out.String()
 }
 
-func (s *scrubber) host(host string) string {
+func (s *scrubber) host(host, path string) string {
 	if public, ok := s.hosts[host]; ok {
+		if strings.HasPrefix(path, "/v1beta1/") { // a simulator serves both clouds on one host
+			return tidbCloudHost
+		}
 		return public
 	}
 	if allowedHosts[host] {

@@ -45,6 +45,7 @@ func TestScrubBody(t *testing.T) {
 		"regions":          {`{"location":"eastus2","regionDisplayName":"East US 2 (eastus2)","regionId":"azure-eastus2"}`, `{"location":"eastus2","regionDisplayName":"East US 2 (eastus2)","regionId":"azure-eastus2"}`},
 		"sentence":         {`{"message":"The client 'alice@example.com' with object id '` + otherGUID + `' has no right over '` + group + `', see https://aka.ms/x and https://alice.dev/y?k=v."}`, `{"message":"The client 'redacted' with object id '00000000-0000-0000-0000-000000000001' has no right over '/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/tidbprivatelink-live-000000', see https://aka.ms/x and https://host1.example.com/y."}`},
 		"others' groups":   {`{"value":[{"id":"/subscriptions/x/resourceGroups/alice"},{"id":"` + group + `"},{"port":1}]}`, `{"value":[{"id":"/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/tidbprivatelink-live-000000"},{"port":1}]}`},
+		"others' total":    {`{"privateEndpointConnections":[{"endpointId":"/subscriptions/x/resourceGroups/alice"},{"port":1}],"totalSize":2}`, `{"privateEndpointConnections":[{"port":1}],"totalSize":1}`},
 		"not a path":       {`{"id":"/home/alice/secret"}`, `{"id":"redacted"}`},
 		"not a GUID there": {`{"id":"/subscriptions/alice/resourceGroups/vnet"}`, `{"id":"/subscriptions/redacted/resourceGroups/vnet"}`},
 	} {

@@ -52,6 +52,13 @@ func (s *scrubber) object(member string, fields map[string]any) map[string]any {
 			out[name] = s.value(name, value)
 		}
 	}
+	// The total of a list must not count the registrations that the recording omits.
+	if total, ok := out["totalSize"].(json.Number); ok {
+		n, _ := strconv.Atoi(total.String()) // value keeps only integers
+		listed, _ := fields["privateEndpointConnections"].([]any)
+		recorded, _ := out["privateEndpointConnections"].([]any)
+		out["totalSize"] = n - (len(listed) - len(recorded))
+	}
 	return out
 }
 

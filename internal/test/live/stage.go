@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
@@ -70,10 +71,8 @@ func (s *stage) play(ctx context.Context, steps []step) error {
 		if step.tidb && !s.settings.withTiDBCloud() {
 			continue
 		}
-		began := time.Now()
-		err := s.run(ctx, step)
-		s.log("%6.1f s  %s", time.Since(began).Seconds(), step.name)
-		if err != nil {
+		s.log("%s  %s", time.Now().Format(time.TimeOnly), step.name)
+		if err := s.run(ctx, step); err != nil {
 			return fmt.Errorf("%s: %w", step.name, err)
 		}
 	}
@@ -134,7 +133,7 @@ func refused(name string, status int, code string, q request) step {
 		if gotStatus, gotCode := statusOf(err); err != nil && gotStatus == 0 {
 			return err // not a refusal: interrupted, or the network
 		} else if gotStatus != status || gotCode != code {
-			s.found("%s: %d %q, expected %d %q", name, gotStatus, gotCode, status, code)
+			s.found("%s: %s, expected %d %s", name, describeResponse(err), status, code)
 		}
 		return nil
 	}}
@@ -144,12 +143,29 @@ func refused(name string, status int, code string, q request) step {
 func observed(name string, q request) step {
 	return step{name: name, do: func(ctx context.Context, s *stage) error {
 		_, err := s.send(ctx, q)
-		if status, code := statusOf(err); err == nil || status != 0 {
-			s.log("          observed: %d %s", status, code)
-			return nil
-		}
-		return err
+		return s.logResponse(err)
 	}}
+}
+
+// logResponse logs the result of a request. It returns err only if there was no response.
+func (s *stage) logResponse(err error) error {
+	response := describeResponse(err)
+	if response == "" {
+		return err
+	}
+	s.log("          observed: %s", response)
+	return nil
+}
+
+// describeResponse returns the result of a request in words, or "" if there was no response.
+func describeResponse(err error) string {
+	if err == nil {
+		return "success"
+	}
+	if status, code := statusOf(err); status != 0 {
+		return strings.TrimSpace(fmt.Sprintf("%d %s", status, code))
+	}
+	return ""
 }
 
 // in returns what is at the path of members and indices in a decoded reply, or nil.

@@ -161,7 +161,7 @@ func becomesActive(ctx context.Context, s *stage) error {
 	if s.approval.accepted == nil {
 		return errNotAccepted
 	}
-	err := s.timed("TiDB Cloud: activate "+approvedName, func() error { return s.approval.accepted.WaitUntilActive(ctx, nil) })
+	err := s.timed("TiDB Cloud: activate "+endpointLabel(approvedName), func() error { return s.approval.accepted.WaitUntilActive(ctx, nil) })
 	if err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func unregisterByKey(ctx context.Context, s *stage) error {
 	if err := e.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true}); err != nil {
 		return err
 	}
-	return s.timed("TiDB Cloud: unregister "+approvedName, func() error {
+	return s.timed("TiDB Cloud: unregister "+endpointLabel(approvedName), func() error {
 		// A deletion that is only slow is reported with the durations.
 		_, err := s.eventually(ctx, approvedName, 2*patience, state.unaccepted)
 		s.approval.removed[approvedName] = err == nil

@@ -134,12 +134,7 @@ func verify(ctx context.Context, s *stage) error {
 // acceptAgain sends what a client sends that does not know of the first acceptance.
 func acceptAgain(ctx context.Context, s *stage) error {
 	seen := s.endpoint.Snapshot()
-	err := s.register(ctx, seen.ID.Name, seen.PrivateIPAddress)
-	if status, code := statusOf(err); err == nil || status != 0 {
-		s.log("          observed: %d %s", status, code)
-		return nil
-	}
-	return err
+	return s.logResponse(s.register(ctx, seen.ID.Name, seen.PrivateIPAddress))
 }
 
 // inspect asks both clouds; that this machine does not reach the endpoint is usual.
