@@ -51,8 +51,8 @@ func TestReplay(t *testing.T) {
 		t.Errorf("%d leaves differ, want 1", s.leaves-s.leavesMatched)
 	}
 	want := []string{
-		"#3 GET /resourceGroups/g 2022-01-01: body.managedBy: mars, got nothing",
-		"#4 DELETE " + vnet + " 2022-01-01: status 418, got 202 <nil>",
+		"#3 GET .../resourceGroups/g 2022-01-01: body.managedBy: mars, got nothing",
+		"#4 DELETE .../Microsoft.Network/virtualNetworks/v 2022-01-01: status 418, got 202 <nil>",
 	}
 	if diff := cmp.Diff(want, s.differences); diff != "" {
 		t.Errorf("differences (-want +got):\n%s", diff)
