@@ -10,12 +10,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // TestRealExamples runs the examples that need an account against the simulator, with their
 // placeholders filled in and with the endpoint "orders" connected unless the example creates it.
 func TestRealExamples(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("fleet.yaml", []byte(fleetdoc.Example), 0o600); err != nil {
 		t.Fatal(err)

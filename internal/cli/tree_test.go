@@ -17,6 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // builtIn reports whether a command is cobra's own, which prints no document.
@@ -50,6 +51,7 @@ func needsAccount(line []string) bool {
 // shows a real example first and a simulated one second. What the examples that need no account
 // print, in every format, is the golden output. TestRealExamples runs the others.
 func TestTree(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("fleet.yaml", []byte(fleetdoc.Example), 0o600); err != nil {
 		t.Fatal(err)

@@ -31,6 +31,15 @@ func SkipIfShortOrRace(t testing.TB) {
 	}
 }
 
+// SkipIfShortUnlessSelected is [SkipIfShort] for a test that depends on the system. It still runs if -run
+// selects it, as in .ci/wine.
+func SkipIfShortUnlessSelected(t testing.TB) {
+	t.Helper()
+	if !AllCases() {
+		SkipIfShort(t)
+	}
+}
+
 // AllCases reports whether large matrices run every case. They do at full size, while golden files are
 // rewritten, and if -run selects the tests, so that a case that failed in CI can be run by its name.
 func AllCases() bool {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // flood sends to whoever connects for as long as the connection takes it.
@@ -59,6 +61,7 @@ func within(t *testing.T, what string, f func()) {
 // A guest that does not read holds up neither the end of its endpoint, nor other
 // endpoints, nor the control API, nor the end of the server.
 func TestGatewayGuestDoesNotRead(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -109,6 +112,7 @@ func TestGatewayGuestDoesNotRead(t *testing.T) {
 
 // An output that nobody reads does not hold up the end of the server.
 func TestGatewayOutputIsNotRead(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	t.Parallel()
 	out, in := io.Pipe()
 	ctx, stop := context.WithCancel(t.Context())

@@ -12,11 +12,14 @@ import (
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // TestHostile sends what no client should: a clear 4xx comes back, as JSON once
 // the request has got as far as the simulator, and memory stays bounded.
 func TestHostile(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	d := doorOf(t, serving(t, "-quiet"))
 	d.subnet(t)
 	credential, err := d.GetToken(t.Context(), policy.TokenRequestOptions{Scopes: []string{d.manager + "/.default"}})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // refusal is the error with which a server does not start.
@@ -174,6 +175,7 @@ func TestFailedSave(t *testing.T) {
 // TestUnsavableWorld: a server whose world is no longer recorded says so at its
 // end, and the file that it started from is still there.
 func TestUnsavableWorld(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "world.json")
 	good := save(t, file)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -94,9 +95,10 @@ func recreateAt(address string) func(*testing.T, *fixture.Clouds) {
 
 func TestEachFrontEndCanFollowItsAdvice(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, b := range breakages {
 		run := func(kind string, f frontEnd, want *repair) {
-			t.Run(name+"/"+kind, func(t *testing.T) {
+			cases.Add(name+"/"+kind, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { want.carryOut(t, b.prepare(t, f), f) })
 			})
 		}
@@ -104,6 +106,7 @@ func TestEachFrontEndCanFollowItsAdvice(t *testing.T) {
 		run("Reconcile", new(controller), cmp.Or(b.object, b.fleet))
 		run("fleet file", fleetFile{}, cmp.Or(b.file, b.fleet))
 	}
+	cases.Run()
 }
 
 // An endpoint that was re-created before the first read has no saved predecessor.
