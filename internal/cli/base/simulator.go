@@ -190,7 +190,8 @@ func (a *App) populate(ctx context.Context, sim *simulator.Simulator) error {
 	if err != nil {
 		return err
 	}
-	for step := (endpoint.Reconciliation{After: 1}); step.After > 0; sim.Advance(step.After) {
+	// step.After is real time. On a fast clock, advancing by so little would use up the rate limit.
+	for step := (endpoint.Reconciliation{After: 1}); step.After > 0; sim.Advance(creationTime) {
 		if step, err = s.Client.Reconcile(ctx, spec, &endpoint.ReconcileOptions{Previous: &step}); err != nil {
 			return err
 		}

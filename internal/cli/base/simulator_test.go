@@ -27,3 +27,22 @@ func TestSampleDataIsCompleteDespiteThrottling(t *testing.T) {
 		}
 	})
 }
+
+func TestSampleDataNeedsNoWaitOnAFastClock(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clock := simulator.Speed(simulatedSpeed)
+		sim := simulator.ForTest(t, &simulator.Options{Clock: clock})
+		app := &App{Machine: Machine{Log: io.Discard, Getenv: func(string) string { return "" }, clock: clock}}
+		start, simulatedStart := time.Now(), sim.Now()
+		if err := app.populate(t.Context(), sim); err != nil {
+			t.Fatal(err)
+		}
+		if waited := time.Since(start); waited != 0 {
+			t.Errorf("waited %v, want no wait", waited)
+		}
+		if got, want := sim.Now().Sub(simulatedStart), 4*creationTime; got != want {
+			t.Errorf("the simulator advanced by %v, want %v", got, want)
+		}
+	})
+}
