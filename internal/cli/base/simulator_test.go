@@ -41,6 +41,7 @@ func TestSampleDataNeedsNoWaitOnAFastClock(t *testing.T) {
 		if waited := time.Since(start); waited != 0 {
 			t.Errorf("waited %v, want no wait", waited)
 		}
+		// Reconcile connects the first endpoint in three steps, and creates the second in one.
 		if got, want := sim.Now().Sub(simulatedStart), 4*creationTime; got != want {
 			t.Errorf("the simulator advanced by %v, want %v", got, want)
 		}
