@@ -38,6 +38,7 @@ func TestInspectServer(t *testing.T) {
 				t.Skip("no loopback: ", err)
 			}
 			defer func() { _ = endpoint.Close() }()
+			connected := watchConnections(t, endpoint)
 			sim, env := serveAs(t, endpoint.Addr().(*net.TCPAddr), test.real)
 			if test.fault != 0 {
 				if err := sim.InjectFault(simulator.Fault{Kind: simulator.FaultKindRefuse, Status: test.fault}); err != nil {
@@ -53,7 +54,7 @@ func TestInspectServer(t *testing.T) {
 			if err := json.Unmarshal(out, &report); err != nil {
 				t.Fatalf("exit code %d, %v:\n%s%s", code, err, out, log.String())
 			}
-			if asked, dialled := strings.Contains(log.String(), askedDNS), connected(t, endpoint); asked != test.real || dialled != test.real {
+			if asked, dialled := strings.Contains(log.String(), askedDNS), connected(); asked != test.real || dialled != test.real {
 				t.Errorf("DNS was asked: %v, the endpoint was dialled: %v, want %v", asked, dialled, test.real)
 			}
 			if test.real {
@@ -75,20 +76,34 @@ func TestInspectServer(t *testing.T) {
 	}
 }
 
-// connected reports whether anybody has connected to a listener.
-func connected(t *testing.T, listener net.Listener) bool {
+// watchConnections closes every connection to a listener, so that no client waits for a greeting.
+// Call the returned function once to learn whether anybody has connected.
+func watchConnections(t *testing.T, listener net.Listener) func() bool {
 	t.Helper()
-	last, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
+	first := make(chan string, 1)
+	go func() {
+		defer close(first)
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			select {
+			case first <- conn.RemoteAddr().String():
+			default:
+			}
+			_ = conn.Close()
+		}
+	}()
+	return func() bool {
+		// Connections are accepted in order, so this one is first only if there was no other.
+		last, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = last.Close() }()
+		return <-first != last.LocalAddr().String()
 	}
-	defer func() { _ = last.Close() }()
-	first, err := listener.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = first.Close() }()
-	return first.RemoteAddr().String() != last.LocalAddr().String()
 }
 
 // serveAs serves a new simulator over TLS and returns it with the environment variables that point

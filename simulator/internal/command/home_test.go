@@ -1,7 +1,10 @@
 package command
 
 import (
+	"flag"
 	"os"
+	"runtime"
+	"strconv"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
@@ -12,5 +15,7 @@ func TestMain(m *testing.M) {
 		Main("privatelinksim", Options{})
 		return
 	}
+	// These tests mostly wait for servers, so more of them run at once. -parallel overrides this.
+	_ = flag.Set("test.parallel", strconv.Itoa(3*runtime.GOMAXPROCS(0)))
 	os.Exit(testhome.Run(m))
 }

@@ -137,8 +137,10 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 		"--bind-address=127.0.0.1", "--port=" + port, "--skip-name-resolve",
 		"--ssl-cert=" + env["PRIVATELINKSIM_SERVER_CERT"], "--ssl-key=" + env["PRIVATELINKSIM_SERVER_KEY"],
 	}, user...)...)
-	var log bytes.Buffer
-	server.Env, server.Stdout, server.Stderr = variables, &log, &log
+	starting, started := context.WithTimeout(t.Context(), patience)
+	defer started()
+	log := &mariaDBLog{ready: started}
+	server.Env, server.Stdout, server.Stderr = variables, log, log
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -148,11 +150,26 @@ func startMariaDB(t *testing.T, address string, env map[string]string) {
 			t.Errorf("mariadbd: %v", err)
 		}
 		if t.Failed() {
-			t.Logf("mariadbd:\n%s", log.String())
+			t.Logf("mariadbd:\n%s", log.text)
 		}
 	})
+	<-starting.Done() // A ping that comes too early sleeps for five seconds before it retries.
 	ping := exec.CommandContext(t.Context(), "mariadb-admin", "--no-defaults", "--socket="+socket, "-u", "root", "--wait=60", "ping")
 	if out, err := ping.CombinedOutput(); err != nil {
-		t.Fatalf("mariadbd does not answer: %v\n%s\n%s", err, out, log.String())
+		t.Fatalf("mariadbd does not answer: %v\n%s", err, out)
 	}
+}
+
+// mariaDBLog collects the server's output, and calls ready when the server accepts connections.
+type mariaDBLog struct {
+	text  []byte
+	ready func()
+}
+
+func (l *mariaDBLog) Write(p []byte) (int, error) {
+	l.text = append(l.text, p...)
+	if bytes.Contains(l.text, []byte("ready for connections")) {
+		l.ready()
+	}
+	return len(p), nil
 }
