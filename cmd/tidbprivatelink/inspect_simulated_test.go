@@ -81,11 +81,13 @@ func TestInspectServer(t *testing.T) {
 func watchConnections(t *testing.T, listener net.Listener) func() bool {
 	t.Helper()
 	first := make(chan string, 1)
+	var acceptErr error
 	go func() {
 		defer close(first)
 		for {
 			conn, err := listener.Accept()
 			if err != nil {
+				acceptErr = err
 				return
 			}
 			select {
@@ -102,7 +104,11 @@ func watchConnections(t *testing.T, listener net.Listener) func() bool {
 			t.Fatal(err)
 		}
 		defer func() { _ = last.Close() }()
-		return <-first != last.LocalAddr().String()
+		address, accepted := <-first
+		if !accepted {
+			t.Fatal(acceptErr)
+		}
+		return address != last.LocalAddr().String()
 	}
 }
 
