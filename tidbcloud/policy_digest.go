@@ -23,7 +23,8 @@ import (
 // refuses it before it reads the body, and a server that asks for no authentication would
 // take a probe without the body for the request. Once it has a challenge it signs every
 // request and raises the nonce count. A 401 brings a new nonce, with which the request is
-// sent once more; the reply to that is final.
+// sent once more; the reply to that is final. After a 401 without a challenge, the next request
+// is unsigned again.
 type digestPolicy struct {
 	cred      *Credential
 	endpoints []*url.URL // of the Dedicated API, then of the IAM API
@@ -85,6 +86,15 @@ func (p *digestPolicy) adopt(host string, challenge *digest.Challenge) *digestSe
 	return p.sessions[host]
 }
 
+// forget discards a session whose nonce may have expired, unless another request has already replaced it.
+func (p *digestPolicy) forget(host string, session *digestSession) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.sessions[host] == session {
+		delete(p.sessions, host)
+	}
+}
+
 // send signs a copy of req for the session, if there is one, and sends it. The response
 // refers to the unsigned original, so that no error made from it holds the header.
 func (p *digestPolicy) send(req *policy.Request, session *digestSession) (*http.Response, error) {
@@ -108,6 +118,9 @@ func (p *digestPolicy) send(req *policy.Request, session *digestSession) (*http.
 	resp, err := signed.Next()
 	if resp != nil {
 		resp.Request = pipeline.Unsigned(req.Raw())
+		if resp.StatusCode == http.StatusUnauthorized && !isChallenge(resp) {
+			p.forget(req.Raw().URL.Host, session)
+		}
 	}
 	return resp, err
 }
