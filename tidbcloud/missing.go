@@ -88,12 +88,7 @@ func (c *Client) confirmMissing(ctx context.Context, op call, resp *http.Respons
 // ambiguously too, the parent resource may be gone, so the next list up decides.
 func (c *Client) unlisted(ctx context.Context, id identity, resp *http.Response) bool {
 	if id.ConnectionID != "" {
-		pager := c.NewListPrivateEndpointConnectionsPager(id.ClusterID, id.NodeGroupID, &ListPrivateEndpointConnectionsOptions{PageSize: maxPageSize})
-		found, err := anyPage(ctx, pager, func(page ListPrivateEndpointConnectionsResponse) bool {
-			return slices.ContainsFunc(page.PrivateEndpointConnections, func(listed PrivateEndpointConnection) bool {
-				return listed.PrivateEndpointConnectionID == id.ConnectionID
-			})
-		})
+		found, err := c.connectionListed(ctx, id)
 		if !mayBeMissing(rawResponse(err)) {
 			return err == nil && !found || errors.Is(err, ErrNotFound)
 		}
@@ -109,6 +104,16 @@ func (c *Client) unlisted(ctx context.Context, id identity, resp *http.Response)
 	}
 	// A key without access to a cluster gets 403 and does not see it in any list either.
 	return resp.StatusCode != http.StatusForbidden && c.clusterUnlisted(ctx, id.ClusterID, claimsMissing(resp))
+}
+
+// connectionListed reports whether the list of a node group contains a connection.
+func (c *Client) connectionListed(ctx context.Context, id identity) (bool, error) {
+	pager := c.NewListPrivateEndpointConnectionsPager(id.ClusterID, id.NodeGroupID, &ListPrivateEndpointConnectionsOptions{PageSize: maxPageSize})
+	return anyPage(ctx, pager, func(page ListPrivateEndpointConnectionsResponse) bool {
+		return slices.ContainsFunc(page.PrivateEndpointConnections, func(listed PrivateEndpointConnection) bool {
+			return listed.PrivateEndpointConnectionID == id.ConnectionID
+		})
+	})
 }
 
 // clusterUnlisted reports whether no project lists the cluster. If the key may not list projects, or

@@ -28,6 +28,10 @@ type DeletePrivateEndpointConnectionResponse struct {
 // endpoint itself stays. The poller is done when the connection is not found, as defined for
 // [ErrNotFound]. A stale read of a new connection can finish the poller early. Unknown IDs
 // give an error that matches [ErrNotFound].
+//
+// The API declares 400 and no 404 for a read by ID (described). If two reads in a row return 400, the
+// poller is done when the node group's list omits the connection. If that list fails, the poller returns
+// the first 400.
 func (c *Client) BeginDeletePrivateEndpointConnection(ctx context.Context, clusterID, nodeGroupID, connectionID string, options *BeginDeletePrivateEndpointConnectionOptions) (*runtime.Poller[DeletePrivateEndpointConnectionResponse], error) {
 	const name = "BeginDeletePrivateEndpointConnection"
 	handler := &pollHandler[DeletePrivateEndpointConnectionResponse]{
@@ -53,5 +57,28 @@ func (c *Client) lookForDeletedConnection(ctx context.Context, op string, t watc
 	if errors.Is(err, ErrNotFound) {
 		return rawResponse(err), outcome[DeletePrivateEndpointConnectionResponse]{done: true}, nil
 	}
+	if errors.Is(err, ErrInvalidArgument) {
+		gone, pollErr := c.goneAfterRejection(ctx, op, t, err)
+		return rawResponse(err), outcome[DeletePrivateEndpointConnectionResponse]{done: gone}, pollErr
+	}
 	return resp, outcome[DeletePrivateEndpointConnectionResponse]{}, err
+}
+
+// goneAfterRejection repeats a rejected read, and uses the list if TiDB Cloud rejects it again. The deletion has
+// succeeded with these IDs, so they are not the caller's mistake. Otherwise it returns the first rejection, so that
+// one wrong response cannot make a stale list decide.
+func (c *Client) goneAfterRejection(ctx context.Context, op string, t watched, first error) (bool, error) {
+	_, _, err := c.getConnection(ctx, op, t)
+	if errors.Is(err, ErrInvalidArgument) {
+		var listed bool
+		if listed, err = c.connectionListed(ctx, t.identity()); err == nil {
+			return !listed, nil
+		}
+	}
+	// A request that was postponed or interrupted has not failed, and the caller must be able to resume.
+	var postponed *RateLimitError
+	if errors.As(err, &postponed) || pipeline.Ended(ctx) != nil {
+		return false, err
+	}
+	return false, first
 }
