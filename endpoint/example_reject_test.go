@@ -18,7 +18,7 @@ func ExampleEndpoint_Reject() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute) // Reject takes about 3 minutes
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute) // Reject takes more than 2 minutes
 	defer cancel()
 
 	request, err := clouds.ClientWithoutAzure.Get(ctx, clouds.Spec, nil)

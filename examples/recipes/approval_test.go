@@ -68,7 +68,7 @@ func review(ctx context.Context, service *endpoint.EndpointService, endpointID, 
 			return fmt.Errorf("the endpoint is %s and cannot be declined", status)
 		}
 		done := make(chan error, 1)
-		go func() { // Reject takes about 3 minutes, so it outlives the request
+		go func() { // Reject takes more than 2 minutes, so it outlives the request
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Minute)
 			defer cancel()
 			err := ep.Reject(ctx, nil)
