@@ -10,6 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -33,12 +34,12 @@ func Clusters(a *base.App) *cobra.Command {
 	var allProjects bool
 	return a.NewCommand(base.Command{
 		Use: "clusters", Short: "List TiDB Cloud Dedicated clusters", Args: base.EndpointArgs(0, 0),
-		Long: `List the TiDB Cloud Dedicated clusters in a project.
+		Long: `List the TiDB Cloud Dedicated clusters in your default project, another project or all projects.
 
 You can pass a cluster's ID or name to the --cluster flag of other commands. A name is looked up
 in the default project first, and then in the other projects that your API key can see.`,
 		Examples: []string{
-			"# List the clusters in your default project", "clusters",
+			"# List the clusters in all of your projects", "clusters -A",
 			"# Try it on the simulator, without an account", "clusters --simulator",
 		},
 		Flags: func(flags *pflag.FlagSet) {
@@ -59,7 +60,12 @@ in the default project first, and then in the other projects that your API key c
 			if allProjects {
 				list = s.Organization().Clusters
 			}
+			defaultProject := !allProjects && project == ""
 			all, err := list(ctx)
+			var denied *failure.Error
+			if defaultProject && errors.Is(err, failure.ErrPermission) && errors.As(err, &denied) {
+				failure.Advise(denied, "the API key may not have a role in the default project. To list the clusters of every project that it can see, add --all-projects")
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -69,6 +75,9 @@ in the default project first, and then in the other projects that your API key c
 				view.Clusters = append(view.Clusters, clusterView{c.ClusterID, c.DisplayName, string(c.State), c.RegionID, c.Version})
 				rows = append(rows, []string{c.DisplayName, string(c.State), c.RegionID, c.ClusterID})
 				d.Names = append(d.Names, c.ClusterID)
+			}
+			if defaultProject && len(all) == 0 {
+				d.Next = "No clusters were found in the default project. To list the clusters of every project, add --all-projects.\n"
 			}
 			d.Data = view
 			return d.Tabulate(rows), nil
