@@ -8,7 +8,7 @@ type form int
 const (
 	// word: letters, such as the value of an enumeration.
 	word form = iota + 1
-	// phrase: words with spaces, digits and parentheses, such as "East US 2 (eastus2)".
+	// phrase: words with spaces, digits and parentheses, such as "(US) East US 2".
 	phrase
 	// name: a name, which is replaced unless the suite gave it.
 	name
@@ -60,7 +60,7 @@ func membersOf(forms map[form][]string) map[string]form {
 
 var (
 	plainWord   = regexp.MustCompile(`^[A-Za-z][A-Za-z_]{0,127}[46]?$`)
-	plainPhrase = regexp.MustCompile(`^([A-Za-z]+|[A-Za-z]*[0-9]{1,2}[A-Za-z]?|[0-9]{1,3}C[0-9]{1,4}G|v[0-9.]{1,8})([ _,()-]+([A-Za-z]+[0-9]{0,2}|[0-9]{1,3}))*[)]?$`)
+	plainPhrase = regexp.MustCompile(`^[(]?([A-Za-z]+|[A-Za-z]*[0-9]{1,2}[A-Za-z]?|[0-9]{1,3}C[0-9]{1,4}G|v[0-9.]{1,8})([ _,()-]+([A-Za-z]+[0-9]{0,2}|[0-9]{1,3}))*[)]?$`)
 	// proseWord is a word in a sentence. One with digits in it could be anything, but for
 	// the names of regions.
 	proseWord = regexp.MustCompile(`^([A-Za-z]{1,40}([-/.'_=][A-Za-z]{1,40}){0,5}|[0-9]{1,5}|-|&|\?api-version=|(east|west|north|south|central|australia|china)[a-z]{2,20}[0-9])?$`)

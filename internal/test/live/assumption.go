@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/url"
 )
 
 // An assumption is a statement about a cloud that no recording confirms.
@@ -13,7 +11,8 @@ type assumption struct {
 	statement string
 	// optional means that the client works even if the statement is false.
 	optional bool
-	// check returns nil if the statement holds, and otherwise what it observed.
+	// check returns nil if the statement holds, and otherwise what it observed. An error refutes the statement, so
+	// the error of a step that only prepares, reads or cleans up must be an inconclusiveError.
 	check func(context.Context, *stage) error
 }
 
@@ -32,13 +31,6 @@ const (
 type outcome struct {
 	verdict verdict
 	details []string
-}
-
-// inconclusiveError is the result of a check that has neither confirmed nor refuted its assumption.
-type inconclusiveError struct{ error }
-
-func inconclusive(format string, args ...any) error {
-	return inconclusiveError{fmt.Errorf(format, args...)}
 }
 
 // assume returns a step that checks an assumption. The run continues if the assumption is false.
@@ -62,23 +54,12 @@ func (a *assumption) judge(err error) verdict {
 	switch {
 	case err == nil:
 		return verdictHolds
-	case errors.As(err, new(inconclusiveError)), isOutage(err):
+	case isUndecided(err):
 		return verdictNotChecked
-	case a.optional:
+	case a.optional, errors.As(err, new(toleratedError)):
 		return verdictDiffers
 	}
 	return verdictFails
-}
-
-// isOutage reports whether a request got no decision from the cloud. A 500 may be the response to every such
-// request, and a step's timeout means that an operation has not finished, so neither is an outage.
-func isOutage(err error) bool {
-	switch status, _ := statusOf(err); status {
-	case http.StatusRequestTimeout, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return true
-	}
-	var network *url.Error
-	return errors.As(err, &network) && !errors.Is(network, errStepTimeout)
 }
 
 // observe adds a line to the report, below the assumption that is being checked.
@@ -93,6 +74,13 @@ func (s *stage) observeResponse(err error) {
 	}
 }
 
+// observeFailure reports the failure of a step that does not affect the verdict.
+func (s *stage) observeFailure(step string, err error) {
+	if err != nil {
+		s.observe("could not %s: %v", step, err)
+	}
+}
+
 // wantStatus returns nil if err is a response with the status, and otherwise what happened instead.
 func wantStatus(err error, want int) error {
 	if err == nil {
@@ -102,14 +90,4 @@ func wantStatus(err error, want int) error {
 		return err
 	}
 	return nil
-}
-
-// rejectsContent reports whether a cloud has considered a request and rejected it. An outage, a rate limit or a
-// rejected credential does not show what the cloud would have decided.
-func rejectsContent(err error) bool {
-	switch status, _ := statusOf(err); status {
-	case http.StatusBadRequest, http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusUnprocessableEntity:
-		return true
-	}
-	return false
 }

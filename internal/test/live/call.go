@@ -54,7 +54,7 @@ func (a *accounts) call(ctx context.Context, q request) ([]byte, error) {
 	}
 	resp, err := client.Pipeline().Do(req)
 	if err != nil {
-		return nil, err
+		return nil, inconclusiveError{err} // there is no response, as after a failed sign-in
 	}
 	if resp.StatusCode >= http.StatusBadRequest {
 		return nil, runtime.NewResponseError(resp)

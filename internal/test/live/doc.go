@@ -15,7 +15,8 @@
 // the timeout of go test.
 //
 // Each assumption is either a step, see assume, or an entry in uncheckable. Every check
-// needs a cloud in TestEachCheckCanFail that refutes it.
+// needs a cloud in TestEachCheckCanFail that refutes it. An error that is no evidence
+// against the assumption must leave it undecided, see isUndecided.
 //
 // A recording holds nothing but what an allow-list names, see scrubber, and is not
 // written if it holds a value of the environment's secrets, see guard.

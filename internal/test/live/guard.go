@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -66,46 +65,57 @@ func (g guard) addToken(token string) {
 // add adds a value unless it is too short or means nothing.
 func (g guard) add(what, value string) {
 	if value = strings.TrimSpace(value); len(value) >= shortest && !meaningless.MatchString(value) {
+		if other := g[value]; other != "" {
+			what = other + " and " + what // as for USER and LOGNAME
+		}
 		g[value] = what
 	}
 }
 
-// check returns an error that names what the text holds and the lines, and never the
-// value itself. Letter case does not matter, nor whether the value is escaped for JSON
-// or a URL, or encoded in Base64.
+// check returns an error that names each value in the text once, with its first line. It never contains the
+// value itself.
 func (g guard) check(text []byte) error {
 	var found []string
+	lines := g.find(text)
+	for _, what := range keys(lines) {
+		found = append(found, fmt.Sprintf("line %d holds %s", lines[what], what))
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	return fmt.Errorf("nothing was written, because it could reveal a secret: %s\n%s", strings.Join(found, "; "), collisionRemedy)
+}
+
+// find returns a line for each value that the text contains, by the value's description. Letter case does not
+// matter, nor whether the value is escaped for JSON or a URL, or encoded in Base64.
+func (g guard) find(text []byte) map[string]int {
+	found := map[string]int{}
 	// A body is JSON within JSON.
 	lower := strings.ToLower(string(text))
 	once := unescape.Replace(lower)
 	for _, form := range []string{lower, once, unescape.Replace(once)} {
 		for value, what := range g {
 			for _, spelling := range spellings(value) {
-				for _, n := range linesWith(form, spelling) {
-					found = append(found, fmt.Sprintf("line %d holds %s", n, what))
+				if n := lineWith(form, spelling); n > 0 && (found[what] == 0 || n < found[what]) {
+					found[what] = n
 				}
 			}
 		}
 	}
-	if len(found) == 0 {
-		return nil
-	}
-	slices.Sort(found)
-	return fmt.Errorf("nothing was written, because it would hold what must stay secret; the scrubber has to learn the place, report it: %s", strings.Join(slices.Compact(found), "; "))
+	return found
 }
 
-// linesWith returns the numbers of the lines that contain a value.
-func linesWith(text, value string) []int {
+// lineWith returns the number of the first line that contains a value, or 0.
+func lineWith(text, value string) int {
 	if !strings.Contains(text, value) {
-		return nil
+		return 0
 	}
-	var numbers []int
 	for n, line := range strings.Split(text, "\n") {
 		if holds(line, value) {
-			numbers = append(numbers, n+1)
+			return n + 1
 		}
 	}
-	return numbers
+	return 0
 }
 
 // unescape undoes what JSON does to the characters of a text, in lower case.

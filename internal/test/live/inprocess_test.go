@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -27,6 +28,9 @@ type localClouds struct {
 	settings settings
 	differ   difference // nil for none
 	direct   *accounts  // bypasses the difference
+
+	variables []string // the environment of a run
+	log       strings.Builder
 
 	mu     sync.Mutex
 	writes []*exchange // that have succeeded
@@ -90,9 +94,8 @@ func (c *localClouds) record(timeout time.Duration) (result, error) {
 		_, err := c.sim.AddEndpoint(e)
 		must(c.t, err)
 	}
-	c.settings.folder = c.t.TempDir()
 	want, deadline := c.sim.Snapshot(), time.Now().Add(timeout)
-	got, err := record(c.t.Context(), c.settings, surroundings{credential: c.sim.Credential(), transport: c, deadline: deadline}, c.t.Logf)
+	got, err := c.run(c.t.Context(), deadline)
 	if late := time.Since(deadline); late >= 0 {
 		c.t.Errorf("the run ended %v after the timeout", late)
 	}
@@ -104,6 +107,15 @@ func (c *localClouds) record(timeout time.Duration) (result, error) {
 		c.t.Errorf("the clouds (-before +after):\n%s", diff)
 	}
 	return got, err
+}
+
+// run runs the whole suite, and keeps its log.
+func (c *localClouds) run(ctx context.Context, deadline time.Time) (result, error) {
+	c.settings.folder = c.t.TempDir()
+	return record(ctx, c.settings, surroundings{c.sim.Credential(), c, c.variables, deadline}, func(format string, args ...any) {
+		c.t.Logf(format, args...)
+		fmt.Fprintf(&c.log, format+"\n", args...)
+	})
 }
 
 // Do implements policy.Transporter.

@@ -21,21 +21,24 @@ type interaction struct {
 	Body    string            `json:"body"`
 }
 
+// encode returns the lines of a recording.
+func encode(interactions []interaction) []byte {
+	var text []byte
+	for n, i := range interactions {
+		i.Index = n
+		line, _ := json.Marshal(i) // strings and numbers always encode
+		text = append(append(text, line...), '\n')
+	}
+	return text
+}
+
 // write writes a recording as a whole or not at all. It refuses one that holds a value
 // of the guard, and then writes nothing.
 func write(file string, interactions []interaction, g guard) (err error) {
 	if len(interactions) == 0 {
 		return errors.New("live: write the recording: nothing was recorded")
 	}
-	var text []byte
-	for n, i := range interactions {
-		i.Index = n
-		line, err := json.Marshal(i)
-		if err != nil {
-			return fmt.Errorf("live: write the recording: %w", err)
-		}
-		text = append(append(text, line...), '\n')
-	}
+	text := encode(interactions)
 	if err := g.check(text); err != nil {
 		return fmt.Errorf("live: write the recording: %w", err)
 	}

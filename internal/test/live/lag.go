@@ -25,6 +25,8 @@ type lagMeter struct {
 	changes  changeDecoder
 	measured []*visibility
 	stops    map[string][]context.CancelFunc // by the lowercase path at which a write ends the measurements
+
+	lastAcceptance time.Time
 }
 
 // newLagMeter returns a meter that reads with the given clients, which must not send through it.
@@ -39,6 +41,11 @@ func (m *lagMeter) Do(req *http.Request) (*http.Response, error) {
 	}
 	m.stop(req.URL.Path)
 	resp, err := m.next.Do(req)
+	if req.Method == http.MethodPost && registrationPath.MatchString(req.URL.Path) {
+		m.mu.Lock()
+		m.lastAcceptance = time.Now() // a request without a response may also have been executed
+		m.mu.Unlock()
+	}
 	if err != nil || resp.StatusCode >= http.StatusMultipleChoices {
 		return resp, err
 	}
@@ -48,6 +55,14 @@ func (m *lagMeter) Do(req *http.Request) (*http.Response, error) {
 	}
 	m.start(req, resp.StatusCode, body)
 	return resp, nil
+}
+
+// awaitAcceptances waits until a list can be expected to show every registration that the run has created.
+func (m *lagMeter) awaitAcceptances(ctx context.Context) {
+	m.mu.Lock()
+	visible := m.lastAcceptance.Add(m.confirmation)
+	m.mu.Unlock()
+	_ = pipeline.Sleep(ctx, max(time.Until(visible), 0)) // the caller's next request reports the end of ctx
 }
 
 // stop ends the measurements that would mistake the effect of a write at the path for a stale read.

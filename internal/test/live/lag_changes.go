@@ -62,7 +62,8 @@ type endpointBody struct {
 }
 
 func (b endpointBody) shows(written endpointBody) bool {
-	return b.Tags == written.Tags && b.Properties.ResourceGUID == written.Properties.ResourceGUID
+	guid := written.Properties.ResourceGUID // the response to a write may lack it
+	return b.Tags == written.Tags && (guid == "" || b.Properties.ResourceGUID == guid)
 }
 
 func (d changeDecoder) written(at string, body []byte) *change {

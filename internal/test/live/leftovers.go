@@ -9,11 +9,6 @@ import (
 	"net/url"
 	"strings"
 	"time"
-
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
-
-	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // abandoned is the age from which another run's resources are taken for what a killed
@@ -78,58 +73,12 @@ func (a *accounts) remove(ctx context.Context, s *settings, group string) error 
 	var problems []error
 	if s.withTiDBCloud() {
 		if err := a.unregister(ctx, s, group); err != nil {
-			// A later cleanup cannot find the registrations, because it searches for resource groups.
-			problems = append(problems, fmt.Errorf("delete the registrations of the endpoints in %s: %w; delete them in the TiDB Cloud console", group, err))
+			problems = append(problems, err)
 		}
 	}
 	_, err := a.call(ctx, request{method: http.MethodDelete, path: "/subscriptions/" + s.subscription + "/resourceGroups/" + group, version: groupVersion})
 	if status, _ := statusOf(err); err != nil && status != http.StatusNotFound {
 		problems = append(problems, fmt.Errorf("delete the resource group %s: %w; delete it in the portal or with %s=clean", group, err, envSwitch))
-	}
-	return errors.Join(problems...)
-}
-
-// unregister deletes the connections of a group's endpoints from all node groups of the
-// cluster. It leaves half of the cleanup's time for the resource group.
-func (a *accounts) unregister(ctx context.Context, s *settings, group string) error {
-	ctx, cancel := context.WithTimeout(ctx, removal/2)
-	defer cancel()
-	within := strings.ToLower("/subscriptions/" + s.subscription + "/resourceGroups/" + group + "/")
-	var failed error
-	for pager := a.tidb.NewListNodeGroupsPager(s.cluster, nil); pager.More(); {
-		page, err := pager.NextPage(ctx)
-		if err != nil {
-			return errors.Join(failed, err)
-		}
-		for _, g := range page.TidbNodeGroups {
-			failed = errors.Join(failed, a.unregisterFrom(ctx, endpoint.NodeGroupID{Cluster: s.cluster, ID: g.TidbNodeGroupID}, within))
-		}
-	}
-	return failed
-}
-
-// unregisterFrom begins every deletion before it waits, so that one that fails or never
-// finishes does not prevent the others.
-func (a *accounts) unregisterFrom(ctx context.Context, group endpoint.NodeGroupID, within string) error {
-	all, err := a.registrations(ctx, group, "")
-	problems := []error{err}
-	var deletions []*runtime.Poller[tidbcloud.DeletePrivateEndpointConnectionResponse]
-	for _, c := range all {
-		if !strings.HasPrefix(strings.ToLower(c.EndpointID), within) {
-			continue
-		}
-		deletion, err := a.tidb.BeginDeletePrivateEndpointConnection(ctx, group.Cluster, group.ID, c.PrivateEndpointConnectionID, nil)
-		switch {
-		case err == nil:
-			deletions = append(deletions, deletion)
-		case c.EndpointState == tidbcloud.EndpointStateDiscovered: // it goes with the endpoint, and may have no ID
-		case !errors.Is(err, tidbcloud.ErrNotFound):
-			problems = append(problems, err)
-		}
-	}
-	for _, deletion := range deletions {
-		_, err := deletion.PollUntilDone(ctx, nil)
-		problems = append(problems, err)
 	}
 	return errors.Join(problems...)
 }
@@ -148,7 +97,16 @@ func (a *accounts) clean(ctx context.Context, s *settings, all bool, log func(st
 		log("removing %s of a run that began %v ago", l.name, age)
 		problems = append(problems, a.remove(ctx, s, l.name))
 	}
-	if len(found) == 0 {
+	var orphaned []string
+	if all && s.withTiDBCloud() {
+		orphaned, err = a.orphanedGroups(ctx, s, found)
+		problems = append(problems, err)
+	}
+	for _, group := range orphaned {
+		log("removing the registrations of %s, which is already deleted", group)
+		problems = append(problems, a.unregister(ctx, s, group))
+	}
+	if len(found)+len(orphaned) == 0 && errors.Join(problems...) == nil {
 		log("no earlier run has left anything behind")
 	}
 	return errors.Join(problems...)

@@ -31,6 +31,9 @@ func TestLive(t *testing.T) {
 	switch mode {
 	case "plan":
 		t.Log(plan(&s))
+		if err := checkEnvironment(os.Environ()); err != nil {
+			t.Fatal(err)
+		}
 	case "clean":
 		if err := cleanUp(ctx, s, t.Logf); err != nil {
 			t.Fatal(err)

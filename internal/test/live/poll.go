@@ -23,8 +23,16 @@ const (
 // confirmation returns the time by which the client expects reads to lag at most.
 func (s *settings) confirmation() time.Duration { return cmp.Or(s.confirmAfter, defaultConfirmAfter) }
 
+// sleep returns an inconclusive error if the step times out, because the check has not waited as long as it must.
+func sleep(ctx context.Context, d time.Duration) error {
+	if err := pipeline.Sleep(ctx, d); err != nil {
+		return inconclusiveError{err}
+	}
+	return nil
+}
+
 func (s *stage) pause(ctx context.Context) error {
-	return pipeline.Sleep(ctx, s.settings.confirmation()/pollsPerConfirmation)
+	return sleep(ctx, s.settings.confirmation()/pollsPerConfirmation)
 }
 
 // eventually polls an endpoint until it meets the condition, and returns its last state.
@@ -34,8 +42,11 @@ func (s *stage) eventually(ctx context.Context, name string, limit time.Duration
 		if err == nil && condition(current) {
 			return current, nil
 		}
-		if time.Since(began) >= limit || s.pause(ctx) != nil {
+		if time.Since(began) >= limit {
 			return current, cmp.Or(err, fmt.Errorf("after %v, %v", since(began), current))
+		}
+		if err := s.pause(ctx); err != nil {
+			return current, err
 		}
 	}
 }
@@ -59,7 +70,10 @@ func (s *stage) consistently(ctx context.Context, name string, condition func(st
 // pastLag repeats an attempt for as long as a stale read could explain its failure.
 func (s *stage) pastLag(ctx context.Context, attempt func() error) error {
 	for polls := 0; ; polls++ {
-		if err := attempt(); err == nil || polls == pollsPerConfirmation || s.pause(ctx) != nil {
+		if err := attempt(); err == nil || polls == pollsPerConfirmation {
+			return err
+		}
+		if err := s.pause(ctx); err != nil {
 			return err
 		}
 	}

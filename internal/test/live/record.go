@@ -40,7 +40,7 @@ func record(ctx context.Context, s settings, from surroundings, log func(string,
 		return result{}, err
 	}
 	token, err := s.ready(ctx, plain)
-	if err != nil {
+	if err := errors.Join(err, checkEnvironment(from.variables)); err != nil {
 		return result{}, err
 	}
 	log("%s", plan(&s))
@@ -65,15 +65,19 @@ func record(ctx context.Context, s settings, from surroundings, log func(string,
 	defer func() {
 		after, cancel := context.WithTimeout(context.WithoutCancel(ctx), removal)
 		defer cancel()
+		log("cleaning up: deleting %s and its registrations, which takes a few minutes; if you interrupt this, run with %s=clean", prefix+run, envSwitch)
+		stage.lag.awaitAcceptances(after)
 		if removed := plain.remove(after, &s, prefix+run); removed != nil {
 			err = errors.Join(err, fmt.Errorf("remove what the run has made: %w", removed))
 		}
 	}()
-	played := stage.playSuite(ctx)
+	watch := collisionWatch{tape, secrets, map[string]bool{}}
+	played := stage.playSuite(ctx, watch.check)
+	interactions := tape.interactions()
 	summary, refuted := stage.summary(suite)
-	out := result{summary: summary, kept: len(tape.interactions()), findings: stage.findings}
+	out := result{summary: summary, kept: len(interactions), findings: stage.findings}
 	file := filepath.Join(s.folder, s.recordingName(time.Now()))
-	written := write(file, tape.interactions(), secrets)
+	written := write(file, interactions, secrets)
 	if written == nil {
 		out.file = file
 	}

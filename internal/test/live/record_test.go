@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -34,6 +33,28 @@ func checkVerdicts(t *testing.T, report string, want map[verdict]int) {
 	}
 }
 
+func checkGolden(t *testing.T, file, got string) {
+	t.Helper()
+	if *update {
+		must(t, os.WriteFile(file, []byte(got), 0o644))
+	}
+	want, err := os.ReadFile(file)
+	must(t, err)
+	if diff := cmp.Diff(string(want), got); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", file, diff)
+	}
+}
+
+// wordsOf returns the words of a recording that the guard could match, one per line. It omits placeholders.
+func wordsOf(recording []byte) string {
+	words := map[string]bool{}
+	text := regexp.MustCompile(`[0-9]{3,}|\b(name|host)-?[0-9]+`).ReplaceAllString(strings.ToLower(string(recording)), " ")
+	for _, word := range regexp.MustCompile(`[a-z][a-z0-9._-]{3,}[a-z0-9]`).FindAllString(text, -1) {
+		words[word] = true
+	}
+	return strings.Join(keys(words), "\n") + "\n"
+}
+
 // A lag that the client tolerates appears in the report, and refutes nothing.
 func TestReport(t *testing.T) {
 	t.Parallel()
@@ -45,17 +66,10 @@ func TestReport(t *testing.T) {
 		if took, estimate := time.Since(began), c.settings.estimate(); took > estimate || took < estimate/2 {
 			t.Errorf("the run took %v, but the estimate is %v", took, estimate)
 		}
-		const golden = "testdata/report.txt"
-		if *update {
-			must(t, os.WriteFile(golden, []byte(got.summary), 0o644))
-		}
-		want, err := os.ReadFile(golden)
-		must(t, err)
-		if diff := cmp.Diff(string(want), got.summary); diff != "" {
-			t.Errorf("report (-want +got):\n%s", diff)
-		}
+		checkGolden(t, "testdata/report.txt", got.summary)
 		recording, err := os.ReadFile(got.file)
 		must(t, err)
+		checkGolden(t, "testdata/words.txt", wordsOf(recording))
 		if !regexp.MustCompile(`"x-ratelimit-limit-minute":"100","x-ratelimit-remaining-minute":"\d+","x-ratelimit-reset":"\d+"`).Match(recording) {
 			t.Error("the recording lacks the rate limit headers")
 		}
@@ -82,6 +96,19 @@ func TestFalseAssumptions(t *testing.T) {
 	})
 }
 
+// A policy that allows only one region costs neither the four steps nor a verdict.
+func TestOtherRegionIsDenied(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newLocalClouds(t, sends("PUT", "").containing("westus2").then(policyDenied))
+		got, err := c.record(3 * time.Hour)
+		if err == nil || !strings.HasPrefix(err.Error(), "make a network in another region: ") {
+			t.Errorf("got %v, want the denial of the second region", err)
+		}
+		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 33, verdictDiffers: 2})
+	})
+}
+
 func TestStuckChecksLeaveTimeToCleanUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -92,7 +119,7 @@ func TestStuckChecksLeaveTimeToCleanUp(t *testing.T) {
 			t.Errorf("got %v, want %v", err, errOutOfTime)
 		}
 		// Connect reaches its own timeout. The check that the deadline interrupts has refuted nothing.
-		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 6, verdictFails: 1, verdictNotChecked: 28})
+		checkVerdicts(t, got.summary, map[verdict]int{verdictHolds: 7, verdictFails: 1, verdictNotChecked: 27})
 	})
 }
 
@@ -108,56 +135,6 @@ func TestTimeForSteps(t *testing.T) {
 				t.Errorf("timeForSteps(%v) = %v, want %v", deadline, got, want)
 			}
 		}
-	})
-}
-
-// A deletion that never finishes prevents no other deletion. A group with the same name in another subscription stays.
-func TestCleanupWithStuckDeletion(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		const group = prefix + "abcdef"
-		c := newLocalClouds(t, nil)
-		own := c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group})
-		other := c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group, SubscriptionID: c.sim.AddSubscription(simulator.AzureRoleContributor)})
-		for _, e := range []simulator.Endpoint{{Name: "stuck", SubnetID: own}, {Name: "second", SubnetID: own}, {Name: "foreign", SubnetID: other}} {
-			_, err := c.sim.AddEndpoint(e)
-			must(t, err)
-		}
-		c.differ = sends("DELETE", c.sim.Snapshot().Connections[0].ID).then(respond(200, `{}`))
-		a, err := c.settings.open(c.sim.Credential(), c)
-		must(t, err)
-		ctx, cancel := context.WithTimeout(t.Context(), removal)
-		defer cancel()
-		if err := a.remove(ctx, &c.settings, group); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "in the TiDB Cloud console") {
-			t.Errorf("got %v, want a timeout with a remedy", err)
-		}
-		var left []string
-		for _, e := range c.sim.Snapshot().PrivateEndpoints {
-			left = append(left, "endpoint "+path.Base(e.ID))
-		}
-		for _, r := range c.sim.Snapshot().Connections {
-			left = append(left, "registration "+path.Base(r.EndpointID))
-		}
-		if diff := cmp.Diff([]string{"endpoint foreign", "registration stuck", "registration foreign"}, left); diff != "" {
-			t.Errorf("remaining (-want +got):\n%s", diff)
-		}
-	})
-}
-
-func TestCleanupContinuesAfterFailedNodeGroup(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		const group = prefix + "abcdef"
-		c := newLocalClouds(t, all(
-			tidbRead.then(replace(`"tidbNodeGroups":\[`, `$0{"tidbNodeGroupId":"7"},`)),
-			sends("GET", "/tidbNodeGroups/7/").then(tidbError(400, 3)),
-		))
-		_, err := c.sim.AddEndpoint(simulator.Endpoint{Name: "own", SubnetID: c.sim.AddVirtualNetwork(simulator.VirtualNetwork{ResourceGroup: group})})
-		must(t, err)
-		a, err := c.settings.open(c.sim.Credential(), c)
-		must(t, err)
-		must(t, wantStatus(a.remove(t.Context(), &c.settings, group), 400))
-		c.empty(t)
 	})
 }
 

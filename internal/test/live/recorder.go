@@ -10,14 +10,23 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
-// recorder is a transport that keeps what was said, scrubbed. Requests to Entra ID do
+// recorder is a transport that keeps what was said, and returns it scrubbed. Requests to Entra ID do
 // not go through it. Safe for concurrent use.
 type recorder struct {
 	next policy.Transporter
 
 	mu    sync.Mutex
 	scrub *scrubber
-	kept  []interaction
+	kept  []original
+	taken int // how many of them latest has returned
+}
+
+// An original is a request and its response before scrubbing. It stays in memory.
+type original struct {
+	method, url           string
+	sentHeader, gotHeader http.Header
+	sent, got             []byte
+	status                int
 }
 
 // Do sends a request and keeps it with its reply. A request without a reply, and the
@@ -40,10 +49,7 @@ func (r *recorder) Do(req *http.Request) (*http.Response, error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.kept = append(r.kept, interaction{
-		Method: req.Method, URL: r.scrub.url(req.URL.String()), Sent: r.scrub.sent(req.Header, resp.StatusCode), Request: r.scrub.body(sent),
-		Code: resp.StatusCode, Headers: r.scrub.headers(resp.Header), Body: r.scrub.body(got),
-	})
+	r.kept = append(r.kept, original{req.Method, req.URL.String(), req.Header.Clone(), resp.Header.Clone(), sent, got, resp.StatusCode})
 	return resp, nil
 }
 
@@ -55,11 +61,33 @@ func handshake(req *http.Request, resp *http.Response) bool {
 		(req.Header.Get("Authorization") == "" || strings.Contains(strings.ToLower(challenge), "stale=true"))
 }
 
-// interactions returns what was kept so far.
-func (r *recorder) interactions() []interaction {
+// latest returns what was kept since the last call. Its messages may contain names that only later responses reveal.
+func (r *recorder) latest() []interaction {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append([]interaction(nil), r.kept...)
+	latest := r.kept[r.taken:]
+	r.taken = len(r.kept)
+	return r.scrubbed(latest)
+}
+
+// interactions returns what was kept so far.
+func (r *recorder) interactions() []interaction {
+	r.latest() // the scrubber must have seen every name before it scrubs the first message
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	clear(r.scrub.fields)
+	return r.scrubbed(r.kept)
+}
+
+func (r *recorder) scrubbed(originals []original) []interaction {
+	out := make([]interaction, len(originals))
+	for i, o := range originals {
+		out[i] = interaction{
+			Method: o.method, URL: r.scrub.url(o.url), Sent: r.scrub.sent(o.sentHeader, o.status), Request: r.scrub.body(o.sent),
+			Code: o.status, Headers: r.scrub.headers(o.gotHeader), Body: r.scrub.body(o.got),
+		}
+	}
+	return out
 }
 
 // drain reads a body to its end and puts back what it read.

@@ -14,6 +14,7 @@ type replacements struct {
 	own   map[string]bool // names that the suite gives, in lower case
 	given map[string]string
 	count map[string]int
+	names []string // the account's names that have been seen, in lower case and longest first
 
 	fields map[[2]string]string // scrubbed texts by JSON field name and original text
 }
@@ -75,6 +76,7 @@ func (r *replacements) name(text string) string {
 	if head, _, ok := strings.Cut(text, "."); ok && allowedNames[strings.ToLower(head)] && text == head+"."+guid.FindString(text) {
 		return r.guids(text)
 	}
+	r.learn(text)
 	return r.replace("name", text, "name-%d")
 }
 

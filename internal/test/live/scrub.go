@@ -143,6 +143,9 @@ func (s *scrubber) body(text []byte) string {
 	if err := decoder.Decode(&value); err != nil || decoder.More() {
 		return redacted
 	}
+	if policyDenial.Match(text) {
+		redactMessages(value)
+	}
 	out, err := json.Marshal(s.value("", value))
 	if err != nil {
 		return redacted

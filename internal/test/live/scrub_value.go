@@ -2,7 +2,7 @@ package live
 
 import (
 	"encoding/json"
-	"regexp"
+	"path"
 	"strconv"
 	"strings"
 )
@@ -63,7 +63,7 @@ func (s *scrubber) object(member string, fields map[string]any) map[string]any {
 }
 
 // foreign reports whether a member of a list is a resource that the suite did not make:
-// a subscription or a node group may hold others.
+// a subscription or a node group may hold others. It learns the names of such a resource.
 func (s *scrubber) foreign(element any) bool {
 	fields, _ := element.(map[string]any)
 	id, _ := fields["id"].(string)
@@ -71,7 +71,14 @@ func (s *scrubber) foreign(element any) bool {
 		id = registered
 	}
 	_, rest, found := strings.Cut(strings.ToLower(id), "/resourcegroups/")
-	return found && !strings.Contains(rest, s.run)
+	if !found || strings.Contains(rest, s.run) {
+		return false
+	}
+	// A message may mention the resource.
+	group, _, _ := strings.Cut(rest, "/")
+	s.learn(group)
+	s.learn(path.Base(rest))
+	return true
 }
 
 // text scrubs the text that a member has.
@@ -97,25 +104,4 @@ func (s *scrubber) text(member, text string) string {
 		}
 	}
 	return redacted
-}
-
-// between separates the words of a sentence and the members of a list in it.
-var between = regexp.MustCompile(`[^\s,]+`)
-
-// prose scrubs a text for people word by word: what token knows is replaced, plain
-// words and numbers stay, and everything else is redacted.
-func (s *scrubber) prose(text string) string {
-	const before, after = `"'([{<`, `"'.;:?!)]}>`
-	return between.ReplaceAllStringFunc(text, func(w string) string {
-		core := strings.TrimLeft(w, before)
-		head := w[:len(w)-len(core)]
-		core = strings.TrimRight(core, after)
-		tail := w[len(head)+len(core):]
-		if known, ok := s.token(core); ok {
-			core = known
-		} else if !proseWord.MatchString(core) {
-			core = redacted
-		}
-		return head + core + tail
-	})
 }

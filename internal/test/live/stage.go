@@ -28,10 +28,13 @@ type stage struct {
 	approval   approval
 	addresses  map[string]string // IP addresses by endpoint name
 
+	acceptedAgain error // the result of the second acceptance of one endpoint
+
 	outcomes     map[*assumption]outcome
 	observations []string // of the current check
 	operations   []operation
 	lag          *lagMeter
+	afterStep    func() error // its error ends the group of steps
 }
 
 // newStage returns a stage whose steps send through the transport. Its background reads end with ctx.
@@ -51,7 +54,7 @@ func newStage(ctx context.Context, transport policy.Transporter, unrecorded *acc
 	}
 	return &stage{
 		accounts: a, unrecorded: unrecorded, lag: lag, settings: s, log: log, vars: vars,
-		addresses: map[string]string{}, outcomes: map[*assumption]outcome{},
+		addresses: map[string]string{}, outcomes: map[*assumption]outcome{}, afterStep: func() error { return nil },
 	}, nil
 }
 
@@ -74,6 +77,9 @@ func (s *stage) play(ctx context.Context, steps []step) error {
 		s.log("%s  %s", time.Now().Format(time.TimeOnly), step.name)
 		if err := s.run(ctx, step); err != nil {
 			return fmt.Errorf("%s: %w", step.name, err)
+		}
+		if err := s.afterStep(); err != nil {
+			return err
 		}
 	}
 	return nil

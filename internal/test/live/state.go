@@ -30,9 +30,19 @@ func (e state) failed() bool     { return e.EndpointState == tidbcloud.EndpointS
 func (e state) deleting() bool   { return e.EndpointState == tidbcloud.EndpointStateDeleting }
 func (e state) approved() bool   { return e.connection == privatelink.ConnectionStatusApproved }
 func (e state) working() bool    { return e.active() && e.approved() }
+func (e state) pending() bool    { return e.connection == privatelink.ConnectionStatusPending }
+func (e state) rejected() bool   { return e.connection == privatelink.ConnectionStatusRejected }
+
+// unregistered reports whether TiDB Cloud shows no sign of an acceptance.
+func (e state) unregistered() bool { return e.unlisted() || e.discovered() }
 
 // unaccepted reports whether neither cloud shows a sign of an acceptance.
-func (e state) unaccepted() bool { return (e.unlisted() || e.discovered()) && !e.approved() }
+func (e state) unaccepted() bool { return e.unregistered() && !e.approved() }
+
+// dropped reports whether TiDB Cloud has ended the connection. A failed acceptance may also leave it Rejected.
+func (e state) dropped() bool {
+	return e.connection == privatelink.ConnectionStatusDisconnected || e.rejected() && e.unregistered()
+}
 
 func (e state) String() string {
 	return fmt.Sprintf("the endpoint is %s in TiDB Cloud and %s in Azure",
@@ -47,18 +57,26 @@ func (s *stage) readState(ctx context.Context, name string) (state, error) {
 		return state{}, err
 	}
 	for _, r := range listed {
-		if current.unaccepted() { // a Discovered entry must not hide an accepted one
+		if current.unregistered() { // a Discovered entry must not hide an accepted one
 			current.registration = r
 		}
 	}
-	inAzure, err := s.azure.GetPrivateEndpoint(ctx, s.id(name), &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-	if err != nil && !errors.Is(err, privatelink.ErrNotFound) {
-		return state{}, inconclusiveError{err}
-	}
-	if len(inAzure.Connections) > 0 {
-		current.connection = inAzure.Connections[0].Status
+	if current.connection, err = s.connectionStatus(ctx, name); err != nil {
+		return state{}, err
 	}
 	return current, nil
+}
+
+// connectionStatus returns "" if Azure has no such endpoint. A failed read is inconclusive.
+func (s *stage) connectionStatus(ctx context.Context, name string) (privatelink.ConnectionStatus, error) {
+	e, err := s.azure.GetPrivateEndpoint(ctx, s.id(name), &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	if err != nil && !errors.Is(err, privatelink.ErrNotFound) {
+		return "", inconclusiveError{err}
+	}
+	if len(e.Connections) == 0 {
+		return "", nil
+	}
+	return e.Connections[0].Status, nil
 }
 
 // require returns the state of an endpoint. The check is inconclusive unless that state meets its precondition.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 const (
@@ -20,7 +19,7 @@ const (
 // approvals acts as a cluster's owner who has only an API key, and decides on the endpoints of another team.
 var approvals = withTiDBCloud([]step{
 	{name: "find the endpoint service with only an API key", do: findServiceByKey},
-	{name: "create an endpoint to decline", do: func(ctx context.Context, s *stage) error { return s.requestAccess(ctx, declinedName) }},
+	{name: "create an endpoint to decline", do: func(ctx context.Context, s *stage) error { return s.requestAccess(ctx, declinedName, "") }},
 	assume(assumption{statement: "a new endpoint is Discovered within 10 minutes, and is not approved", check: isDiscovered}),
 	assume(assumption{statement: "Verify passes with only an API key", check: verifyByKey}),
 	assume(assumption{statement: "Verify registers nothing", check: verifyRegistersNothing}),
@@ -30,8 +29,8 @@ var approvals = withTiDBCloud([]step{
 	assume(assumption{statement: "Accept succeeds with only an API key", check: acceptByKey}),
 	assume(assumption{statement: "a validation directly after Accept gives 409", check: validateAccepted}),
 	assume(assumption{statement: "an endpoint that was accepted with only an API key becomes Active and Approved", check: becomesActive}),
-	assume(assumption{statement: "the wildcard list of a project includes the cluster's registrations", check: wildcardCoversProject}),
-	assume(assumption{statement: "page tokens return each registration once", check: pageTokensWork}),
+	assume(assumption{statement: "the wildcard list of a project includes the cluster's registrations", check: twice(wildcardCoversProject)}),
+	assume(assumption{statement: "page tokens return each registration once", check: twice(pageTokensWork)}),
 
 	assume(assumption{statement: "a Discovered registration has an ID, with which Reject deletes it", check: rejectByKey}),
 	assume(assumption{statement: "a rejected endpoint is not listed again and cannot be accepted", check: staysRemoved(declinedName)}),
@@ -64,18 +63,28 @@ func findServiceByKey(ctx context.Context, s *stage) error {
 }
 
 func (s *stage) endpointByKey(ctx context.Context, name string) (*endpoint.Endpoint, error) {
-	return s.approval.service.Endpoint(ctx, s.id(name).String(), nil)
+	e, err := s.approval.service.Endpoint(ctx, s.id(name).String(), nil)
+	if err != nil {
+		return nil, inconclusiveError{err}
+	}
+	return e, nil
 }
 
 func isDiscovered(ctx context.Context, s *stage) error {
 	began := time.Now()
-	if _, err := s.eventually(ctx, declinedName, patience, state.listed); err != nil {
+	_, unlisted := s.eventually(ctx, declinedName, patience, state.listed)
+	if isUndecided(unlisted) {
+		return unlisted
+	}
+	if unlisted == nil {
+		s.approval.discovery = time.Since(began)
+		s.observe("listed after %v", since(began))
+	}
+	// An automatic approval must show up here, or it would be attributed to Verify.
+	if err := s.consistently(ctx, declinedName, state.unaccepted); err != nil || unlisted == nil {
 		return err
 	}
-	s.approval.discovery = time.Since(began)
-	s.observe("listed after %v", since(began))
-	// An automatic approval must show up here, or it would be attributed to Verify.
-	return s.consistently(ctx, declinedName, state.unaccepted)
+	return toleratedError{unlisted} // Connect and Accept need no discovery
 }
 
 func verifyByKey(ctx context.Context, s *stage) error {
@@ -105,8 +114,8 @@ func verifyRegistersNothing(ctx context.Context, s *stage) error {
 	return s.consistently(ctx, declinedName, state.unaccepted)
 }
 
-// validateDiscovered sends the validation that Reject sends, and tolerates the same errors. If the response differs
-// from the response directly after Accept, a validation can detect an acceptance without waiting for the list.
+// validateDiscovered sends the validation that Reject sends. If the response differs from the response directly
+// after Accept, a validation can detect an acceptance without waiting for the list.
 func validateDiscovered(ctx context.Context, s *stage) error {
 	listed, err := s.require(ctx, declinedName, state.discovered)
 	if err != nil {
@@ -115,15 +124,23 @@ func validateDiscovered(ctx context.Context, s *stage) error {
 	s.observe("listed IP address: %q", listed.PrivateIPAddress)
 	err = s.validate(ctx, declinedName, listed.PrivateIPAddress)
 	s.observeResponse(err)
-	switch failure.CodeOf(err) {
-	case failure.CodeInvalidArgument, failure.CodeNotReady, failure.CodeNotFound, failure.CodeQuotaExceeded, failure.CodeRequestRejected:
+	if letsRejectContinue(err) {
 		return nil
 	}
 	return err
 }
 
+// letsRejectContinue reports whether Reject deletes the registration after this result of its validation.
+func letsRejectContinue(err error) bool {
+	switch failure.CodeOf(err) {
+	case "", failure.CodeInvalidArgument, failure.CodeNotReady, failure.CodeNotFound, failure.CodeQuotaExceeded, failure.CodeRequestRejected:
+		return true
+	}
+	return false
+}
+
 func createToApprove(ctx context.Context, s *stage) error {
-	if err := s.requestAccess(ctx, approvedName); err != nil {
+	if err := s.requestAccess(ctx, approvedName, ""); err != nil {
 		return err
 	}
 	// Accept may work without a discovery, on which isDiscovered has already reported.
@@ -154,14 +171,20 @@ func validateAccepted(ctx context.Context, s *stage) error {
 	}
 	err := s.validate(ctx, approvedName, s.approval.listedAddress)
 	s.observeResponse(err)
-	return wantStatus(err, http.StatusConflict)
+	refuted := unlessKeyDenied(wantStatus(err, http.StatusConflict))
+	if refuted == nil || isUndecided(refuted) || letsRejectContinue(err) {
+		return refuted
+	}
+	return toleratedError{refuted} // Reject stops, so it spares the accepted endpoint
 }
 
 func becomesActive(ctx context.Context, s *stage) error {
 	if s.approval.accepted == nil {
 		return errNotAccepted
 	}
-	err := s.timed("TiDB Cloud: activate "+endpointLabel(approvedName), func() error { return s.approval.accepted.WaitUntilActive(ctx, nil) })
+	err := s.timed("TiDB Cloud: activate "+endpointLabel(approvedName), func() error {
+		return unlessReadFailed(s.approval.accepted.WaitUntilActive(ctx, nil))
+	})
 	if err != nil {
 		return err
 	}
@@ -191,14 +214,19 @@ func unregisterByKey(ctx context.Context, s *stage) error {
 		return err
 	}
 	if err := e.Unregister(ctx, &endpoint.UnregisterOptions{NoWait: true}); err != nil {
-		return err
+		return inconclusive("Unregister did not succeed: %w", err)
 	}
-	return s.timed("TiDB Cloud: unregister "+endpointLabel(approvedName), func() error {
+	err = s.timed("TiDB Cloud: unregister "+endpointLabel(approvedName), func() error {
 		// A deletion that is only slow is reported with the durations.
-		_, err := s.eventually(ctx, approvedName, 2*patience, state.unaccepted)
-		s.approval.removed[approvedName] = err == nil
+		_, err := s.eventually(ctx, approvedName, 2*patience, state.unregistered)
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	_, err = s.eventually(ctx, approvedName, patience, state.unaccepted)
+	s.approval.removed[approvedName] = err == nil
+	return err
 }
 
 // staysRemoved checks that the deletion of an endpoint's registration is final.
@@ -208,14 +236,17 @@ func staysRemoved(name string) func(context.Context, *stage) error {
 			return inconclusive("the registration was not deleted")
 		}
 		// Until then, a read could be stale, or TiDB Cloud could be about to discover the endpoint again.
-		if err := pipeline.Sleep(ctx, s.settings.confirmation()+s.approval.discovery); err != nil {
+		if err := sleep(ctx, s.settings.confirmation()+s.approval.discovery); err != nil {
 			return err
 		}
 		current, err := s.readState(ctx, name)
 		if err != nil {
 			return err
 		}
-		if s.observe("%v", current); current.listed() {
+		switch s.observe("%v", current); {
+		case current.deleting():
+			return inconclusive("the deletion has not finished")
+		case current.listed():
 			return errors.New("TiDB Cloud lists the endpoint again")
 		}
 		return acceptanceFails(ctx, s, name)

@@ -16,7 +16,7 @@ const (
 var ownNames = []string{
 	"vnet", "elsewhere", "endpoints", "services", "spare", "overlapping", "balancer", "front", "service", "missing",
 	"pending", approvedName, "wrong-region", "to-tidb", "other-region", "mine", "tidb", "conditional", "none", "static", connectedName,
-	declinedName, aliasName,
+	declinedName, aliasName, controlName,
 }
 
 // networkBody is a virtual network with a subnet for endpoints and one for services.

@@ -27,13 +27,13 @@ type operation struct {
 	took time.Duration
 }
 
-// timed measures an operation. One that fails early says nothing about how long it would have taken.
+// timed measures an operation. One that fails early, or that could not be watched, says nothing about its duration.
 func (s *stage) timed(name string, wait func() error) error {
 	began := time.Now()
 	err := wait()
 	if took := since(began); err == nil {
 		s.operations = append(s.operations, operation{name, took})
-	} else if took > patience {
+	} else if took > patience && !isUndecided(err) {
 		s.operations = append(s.operations, operation{name + " (unfinished)", took})
 	}
 	return err
@@ -56,18 +56,25 @@ func operationsAreOnTime(_ context.Context, s *stage) error {
 	return nil
 }
 
+// visibleWithin takes a write for late only if a later read has shown it. Otherwise, its operation may have failed.
 func visibleWithin(writes []visibility, limit time.Duration) error {
-	late, measured := 0, false
+	var measured, late, unseen int
 	for _, w := range writes {
-		measured = measured || w.visibleAt != never
-		if w.staleAt >= limit {
+		switch seen := w.visibleAt != never; {
+		case seen && w.staleAt >= limit:
 			late++
+		case seen:
+			measured++
+		case w.staleAt >= limit:
+			unseen++
 		}
 	}
 	switch {
 	case late > 0:
 		return fmt.Errorf("%d of %d writes were not visible after %v", late, len(writes), limit)
-	case !measured:
+	case unseen > 0:
+		return inconclusive("%d of %d writes were not visible at their last read, and may have failed or been undone", unseen, len(writes))
+	case measured == 0:
 		return inconclusive("no write was measured")
 	}
 	return nil

@@ -4,15 +4,18 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 const aliasName = "by-alias"
 
 func rejectionIsFinal(ctx context.Context, s *stage) error {
+	if err := s.pastLag(ctx, func() error { return wantRejected(ctx, s) }); err != nil {
+		return inconclusiveError{err}
+	}
 	_, err := s.send(ctx, connection("Approved"))
 	s.observeResponse(err)
 	if rejectsContent(err) {
@@ -23,17 +26,22 @@ func rejectionIsFinal(ctx context.Context, s *stage) error {
 		return inconclusiveError{err}
 	}
 	// Until then, a read could show the approval that came before the rejection.
-	if err := pipeline.Sleep(ctx, s.settings.confirmation()); err != nil {
+	if err := sleep(ctx, s.settings.confirmation()); err != nil {
 		return err
 	}
-	e, err := s.azure.GetPrivateEndpoint(ctx, s.id("pending"), &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
-	if err != nil {
-		return inconclusiveError{err}
-	}
-	if len(e.Connections) > 0 && e.Connections[0].Status == privatelink.ConnectionStatusApproved {
+	status, err := s.connectionStatus(ctx, "pending")
+	if status == privatelink.ConnectionStatusApproved {
 		return errors.New("the connection is Approved again")
 	}
-	return nil
+	return err
+}
+
+func wantRejected(ctx context.Context, s *stage) error {
+	status, err := s.connectionStatus(ctx, "pending")
+	if err == nil && status != privatelink.ConnectionStatusRejected {
+		return fmt.Errorf("the rejected connection has the status %q", status)
+	}
+	return err
 }
 
 func deletesMissingEndpoint(ctx context.Context, s *stage) error {
@@ -43,7 +51,8 @@ func deletesMissingEndpoint(ctx context.Context, s *stage) error {
 
 // acceptsAlias uses the suite's own service, because TiDB Cloud's API does not show the alias of its service.
 func acceptsAlias(ctx context.Context, s *stage) error {
-	body, err := s.send(ctx, request{method: http.MethodGet, path: "$NETWORK/privateLinkServices/service", version: netVersion})
+	const path = "$NETWORK/privateLinkServices/service"
+	body, err := s.send(ctx, request{method: http.MethodGet, path: path, version: netVersion})
 	if err != nil {
 		return inconclusiveError{err}
 	}
@@ -53,7 +62,7 @@ func acceptsAlias(ctx context.Context, s *stage) error {
 	}
 	alias, err := privatelink.ParseAlias(service.Properties.Alias)
 	if err != nil {
-		return err
+		return inconclusiveError{err}
 	}
-	return s.createInAzure(ctx, aliasName, alias)
+	return unlessControlFails(s.createInAzure(ctx, aliasName, alias, ""), func() error { return s.createOrdinary(ctx, s.expand(path)) })
 }

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -44,23 +45,32 @@ func successorSurvives(ctx context.Context, s *stage) error {
 	if err := s.deleteInAzure(ctx, connectedName); err != nil {
 		return inconclusiveError{err}
 	}
-	if err := s.requestAccess(ctx, connectedName); err != nil {
+	if err := s.requestAccess(ctx, connectedName, ""); err != nil {
 		return inconclusive("re-create the private endpoint: %w", err)
+	}
+	if _, err := s.require(ctx, connectedName, state.pending); err != nil {
+		return err
 	}
 	successor, err := s.service.Endpoint(ctx, s.connected.ID.String(), nil)
 	if err != nil {
-		return err
+		return inconclusiveError{err}
 	}
 	if successor.Snapshot().Connection.ID != s.connected.Connection.ID {
 		return inconclusive("TiDB Cloud has already removed the old registration")
 	}
 	if err := successor.Unregister(ctx, nil); err != nil {
-		return err
+		return inconclusive("delete the old registration: %w", err)
 	}
-	if err := successor.Accept(ctx, nil); err != nil {
-		return err
+	failed := successor.Accept(ctx, nil)
+	if failed == nil {
+		failed = successor.WaitUntilActive(ctx, nil)
 	}
-	err = successor.WaitUntilActive(ctx, nil)
-	*s.connected = successor.Snapshot() // the next check deletes the new registration
-	return err
+	if failed == nil {
+		*s.connected = successor.Snapshot() // the next check deletes the new registration
+		return nil
+	}
+	if current, err := s.eventually(ctx, connectedName, s.settings.confirmation(), state.dropped); err == nil {
+		return errors.New(current.String())
+	}
+	return inconclusive("accept the re-created endpoint: %w", failed)
 }

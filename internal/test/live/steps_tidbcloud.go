@@ -10,11 +10,6 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-const elsewhereBody = `{"location":"$OTHER","properties":{"addressSpace":{"addressPrefixes":["10.91.0.0/16"]},"subnets":[{"name":"endpoints","properties":{"addressPrefix":"10.91.0.0/24"}}]}}`
-
-const otherRegionBody = `{"location":"$OTHER","properties":{"subnet":{"id":"$NETWORK/virtualNetworks/elsewhere/subnets/endpoints"},` +
-	`"manualPrivateLinkServiceConnections":[{"name":"tidb","properties":{"privateLinkServiceId":"$SERVICE"}}]}}`
-
 // fourSteps are the four steps of TiDB Cloud's page and what is refused on the way.
 var fourSteps = withTiDBCloud([]step{
 	{name: "find the endpoint service", do: findService},
@@ -32,13 +27,6 @@ var fourSteps = withTiDBCloud([]step{
 		return s.isRefusal("a connection that is not there", err, tidbcloud.ErrNotFound)
 	}},
 	observed("read TiDB Cloud's service in Azure, without rights", request{method: "GET", path: "$SERVICE", version: netVersion}),
-	done("make a network in another region", request{method: "PUT", path: "$NETWORK/virtualNetworks/elsewhere", version: netVersion, body: elsewhereBody}),
-	observed("make an endpoint there", request{method: "PUT", path: "$NETWORK/privateEndpoints/other-region", version: netVersion, body: otherRegionBody}),
-	observed("read it", request{method: "GET", path: "$NETWORK/privateEndpoints/other-region", version: netVersion}),
-	{name: "verify it", do: func(ctx context.Context, s *stage) error {
-		return s.isRefusal("an endpoint in another region", s.validate(ctx, "other-region", "10.91.0.4"), tidbcloud.ErrInvalidArgument)
-	}},
-	observed("delete it", request{method: "DELETE", path: "$NETWORK/privateEndpoints/other-region", version: netVersion}),
 	{name: "create an endpoint for the four steps", do: makeEndpoint},
 	{name: "list what TiDB Cloud has discovered", do: listEndpoints},
 	{name: "verify the endpoint", do: verify},
@@ -134,7 +122,8 @@ func verify(ctx context.Context, s *stage) error {
 // acceptAgain sends what a client sends that does not know of the first acceptance.
 func acceptAgain(ctx context.Context, s *stage) error {
 	seen := s.endpoint.Snapshot()
-	return s.logResponse(s.register(ctx, seen.ID.Name, seen.PrivateIPAddress))
+	s.acceptedAgain = s.register(ctx, seen.ID.Name, seen.PrivateIPAddress)
+	return s.logResponse(s.acceptedAgain)
 }
 
 // inspect asks both clouds; that this machine does not reach the endpoint is usual.

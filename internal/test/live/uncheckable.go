@@ -16,6 +16,7 @@ var uncheckable = []struct{ statement, reason string }{
 		"a request that gets 429 has not been executed",
 		"a check would exhaust the rate limit for everything else that uses the API key",
 	},
+	{"an expired Digest nonce gets a new challenge", "the suite cannot make a nonce expire"},
 	{"a paused cluster keeps its private endpoints", "a check would pause your cluster"},
 	{"a cluster that rejects an endpoint while it is being changed accepts the endpoint later", "a check would change your cluster"},
 	{"the first read after a cluster update is current", "a check would change your cluster"},
