@@ -12,7 +12,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 )
 
-// rateLimitHeaders must all be in range, or the client's rate limiter ignores the response.
+// rateLimitHeaders must all be in range, or the client's rate limiter ignores the response. Many concurrent
+// calls then fail with 429.
 var rateLimitHeaders = []struct {
 	name        string
 	least, most int
