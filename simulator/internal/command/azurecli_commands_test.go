@@ -63,6 +63,19 @@ var azureCLIScripts = map[string][]azureCommand{
 		{args: "group delete -n $G --yes"},
 		{args: "group exists -n $G", want: `false`},
 	},
+	"what-if": {
+		{args: "group create -n $G -l eastus2"},
+		{args: "deployment group create -g $G --template-file testdata/azurecli/lists.json --parameters edition=first"},
+		{args: "deployment group what-if -g $G --template-file testdata/azurecli/lists.json --parameters edition=second", prints: []string{
+			`~ properties.dhcpOptions.dnsServers: [ ~ 0: "10.0.0.10" => "10.0.0.12" - 1: "10.0.0.11" ]`,
+			`~ properties.subnets: [ ~ 0: ~ properties.privateEndpointNetworkPolicies: "Disabled" => "Enabled"`,
+			`~ 1: ~ properties.addressPrefixes: [ + 1: "10.0.3.0/24" ] + 2:`,
+			`name: "added"`,
+			`~ properties.routes: [ - 1:`,
+			`name: "removed"`,
+			`Resource changes: 2 to modify.`,
+		}},
+	},
 	"network": {
 		{args: "group create -n $G -l eastus2 --query name", want: `"$G"`},
 		{args: "network vnet create -g $G -n vnet --address-prefixes 10.0.0.0/16 --subnet-name default --subnet-prefixes 10.0.0.0/24 --query newVNet.provisioningState", want: `"Succeeded"`},

@@ -144,6 +144,8 @@ type azureCommand struct {
 	exit int    // what the CLI ends with: 3 for what was not found
 	want string // JSON, or a part of the message of a failure; "" for anything
 	save string // the variable that gets the text printed
+
+	prints []string // parts of output that is not JSON, with one space for each run of white space
 }
 
 // play runs the commands one after the other and returns the variables.
@@ -169,6 +171,11 @@ func (az *azureCLI) play(t *testing.T, given map[string]string, group string, sc
 				t.Errorf("az %s: %s\nwant %q in it", c.args, message, c.want)
 			}
 			continue
+		}
+		for _, part := range c.prints {
+			if !strings.Contains(strings.Join(strings.Fields(out), " "), part) {
+				t.Errorf("az %s: %s\nwant %q in it", c.args, out, part)
+			}
 		}
 		if c.save != "" {
 			var text string

@@ -26,7 +26,7 @@ type change struct {
 }
 
 // propertyChange is the predicted change to a property. The children of an array are the changes
-// to its elements, by index (described).
+// to its elements (described). Their paths are plain indexes, which the Azure CLI parses as integers.
 type propertyChange struct {
 	Path     string           `json:"path"`
 	Type     string           `json:"propertyChangeType"`
@@ -217,11 +217,30 @@ func differ(path string, before, after any) []propertyChange {
 	case isList && staysList:
 		whole := propertyChange{Path: path, Type: "Array"}
 		for i := range max(len(list), len(then)) {
-			whole.Children = append(whole.Children, differ(strconv.Itoa(i), at(list, i), at(then, i))...)
+			whole.Children = append(whole.Children, differElement(i, at(list, i), at(then, i))...)
+		}
+		if len(whole.Children) == 0 {
+			return nil
 		}
 		return []propertyChange{whole}
 	}
 	return []propertyChange{{Path: path, Type: "Modify", Before: before, After: after}}
+}
+
+// differElement returns the change to an array element, if any. The changes within an object are the
+// children of that change, and their paths start at the object.
+func differElement(index int, before, after any) []propertyChange {
+	path := strconv.Itoa(index)
+	old, isObject := before.(map[string]any)
+	next, stays := after.(map[string]any)
+	if !isObject || !stays {
+		return differ(path, before, after)
+	}
+	children := compare("", old, next)
+	if len(children) == 0 {
+		return nil
+	}
+	return []propertyChange{{Path: path, Type: "Modify", Children: children}}
 }
 
 func at(list []any, i int) any {

@@ -1,6 +1,7 @@
 package deployments_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -19,6 +20,14 @@ func TestWhatIf(t *testing.T) {
 	post := func(body string) armtest.Step {
 		return armtest.Step{Do: "POST " + deployment + "/whatIf", Body: body, Status: 202, Has: "Retry-After"}
 	}
+	vnet := func(prefixes ...string) string {
+		var subnets []string
+		for i, list := range prefixes {
+			subnets = append(subnets, fmt.Sprintf(`{"name":"s%d","properties":{"addressPrefixes":[%s]}}`, i, list))
+		}
+		return `{"type":"Microsoft.Network/virtualNetworks","name":"vnet","apiVersion":"2023-04-01","location":"eastus2",` +
+			`"properties":{"addressSpace":{"addressPrefixes":["10.0.0.0/16"]},"subnets":[` + strings.Join(subnets, ",") + `]}}`
+	}
 	for name, steps := range map[string][]armtest.Step{
 		"creates": {
 			post(asked(``, table, ``)),
@@ -30,11 +39,20 @@ func TestWhatIf(t *testing.T) {
 			{Do: "PUT " + deployment, Body: asked(``, table, ``), Status: 201},
 			{Do: "GET " + deployment, Status: 200, Wait: ended, Has: `"Succeeded"`},
 			post(asked(``, strings.NewReplacer("10.0.0.0/8", "10.1.0.0/16", `"properties":{"routes"`, `"tags":{"a":"b"},"properties":{"routes"`).Replace(table), ``)),
-			{Do: result, Status: 200, Wait: ended, Has: `"changeType":"Modify" & {"path":"properties.routes","propertyChangeType":"Array","children":[{"path":"0.properties.addressPrefix","propertyChangeType":"Modify","before":"10.0.0.0/8","after":"10.1.0.0/16"}]} & {"path":"tags","propertyChangeType":"Create","after":{"a":"b"}}`},
+			{Do: result, Status: 200, Wait: ended, Has: `"changeType":"Modify" & {"path":"properties.routes","propertyChangeType":"Array","children":[{"path":"0","propertyChangeType":"Modify","children":[{"path":"properties.addressPrefix","propertyChangeType":"Modify","before":"10.0.0.0/8","after":"10.1.0.0/16"}]}]} & {"path":"tags","propertyChangeType":"Create","after":{"a":"b"}}`},
 			post(asked(``, table, ``)),
 			{Do: result, Status: 200, Wait: ended, Has: `"changeType":"NoChange"`},
 			post(asked(`"whatIfSettings":{"resultFormat":"ResourceIdOnly"},`, table, ``)),
 			{Do: result, Status: 200, Wait: ended, Has: `"changes":[{"resourceId":"$G/providers/Microsoft.Network/routeTables/rt","changeType":"NoChange"}]`},
+		},
+		"shows added and removed elements, and nested lists": {
+			{Do: "PUT " + deployment, Body: asked(``, vnet(`"10.0.1.0/24"`, `"10.0.2.0/24"`), ``), Status: 201},
+			{Do: "GET " + deployment, Status: 200, Wait: ended, Has: `"Succeeded"`},
+			post(asked(``, vnet(`"10.0.1.0/24","10.0.3.0/24"`), ``)),
+			{Do: result, Status: 200, Wait: ended, Has: `"delta":[{"path":"properties.subnets","propertyChangeType":"Array","children":[{"path":"0","propertyChangeType":"Modify","children":[` +
+				`{"path":"properties.addressPrefixes","propertyChangeType":"Array","children":[{"path":"1","propertyChangeType":"Create","after":"10.0.3.0/24"}]}]},{"path":"1","propertyChangeType":"Delete","before":{`},
+			post(asked(``, vnet(`"10.0.1.0/24"`, `"10.0.2.0/24"`, `"10.0.3.0/24"`), ``)),
+			{Do: result, Status: 200, Wait: ended, Has: `"delta":[{"path":"properties.subnets","propertyChangeType":"Array","children":[{"path":"2","propertyChangeType":"Create","after":{`},
 		},
 		"leaves others alone, but in mode Complete": {
 			{Do: "PUT " + deployment, Body: asked(``, table, ``), Status: 201},
