@@ -50,7 +50,8 @@ type APIKey struct {
 type Role string
 
 // The roles of TiDB Cloud. Project Viewer stands for all project roles below
-// Project Owner.
+// Project Owner. TiDB Cloud has renamed Organization Member to Organization Viewer
+// (documented: its release notes of January 2025). RoleOrganizationMember stands for that role.
 const (
 	RoleOrganizationOwner  Role = "Organization Owner"
 	RoleProjectOwner       Role = "Project Owner"
