@@ -131,6 +131,14 @@ func (c *clock) advance(d time.Duration) {
 // clock begins in the year 2000, decades before that of any simulator from outside.
 const mostSetBack = 10 * 365 * 24 * 60 * 60
 
+// readable reports whether the caller can read the clock. A running clock is decades off on the other
+// side of a synctest bubble's boundary, such as in the cleanup of the test that contains the bubble.
+func (c *clock) readable() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.manual || c.paused || time.Now().Round(0).Sub(c.start).Abs() < mostSetBack*time.Second
+}
+
 // later returns t plus d, but never a time before t or after the end of time.
 func later(t time.Time, d time.Duration) time.Time {
 	t = t.Add(max(d, 0))

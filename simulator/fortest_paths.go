@@ -96,9 +96,7 @@ func (n *pathNames) shortenIDs(message string) string {
 	})
 }
 
-// target returns a request's path, which is whole only the first time, and its query without the
-// API version.
-func (n *pathNames) target(path, query string) string {
+func withoutAPIVersion(query string) string {
 	parameters := slices.DeleteFunc(strings.Split(query, "&"), func(p string) bool { return strings.HasPrefix(p, "api-version=") })
-	return target(n.mention(path), strings.Join(parameters, "&"))
+	return strings.Join(parameters, "&")
 }

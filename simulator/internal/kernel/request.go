@@ -70,6 +70,10 @@ type Reply struct {
 
 	// Unsupported marks the reply to a call that is not simulated, or not all of it.
 	Unsupported bool
+
+	// MissingEndpoint is the ID of the private endpoint that TiDB Cloud rejected because it does not
+	// exist in Azure. The body does not distinguish that from an endpoint of another service.
+	MissingEndpoint string
 }
 
 // Cloud names the party that answered a request.

@@ -12,6 +12,8 @@ import (
 type azure interface {
 	// IsEndpointID reports whether id is the resource ID of a private endpoint.
 	IsEndpointID(id string) bool
+	// HasEndpoint reports whether a private endpoint exists, in any state.
+	HasEndpoint(id string) bool
 	// Publish creates the private link service of a node group, Withdraw deletes it.
 	Publish(now time.Time, g *NodeGroup, location string) (serviceID string)
 	Withdraw(at time.Time, g *NodeGroup)

@@ -209,9 +209,16 @@ func (c *call) createConnection() kernel.Reply {
 	if body.Address != nil {
 		address = *body.Address
 	}
-	a, err := c.s.validateEndpoint(g, body.EndpointID, address)
-	if err != nil {
+	if err := c.s.validateRegistration(g, body.EndpointID, address); err != nil {
 		return c.fail(err)
+	}
+	a, err := c.s.validateEndpoint(g, body.EndpointID)
+	if err != nil {
+		reply := c.fail(err)
+		if !c.s.azure.HasEndpoint(body.EndpointID) {
+			reply.MissingEndpoint = body.EndpointID
+		}
+		return reply
 	}
 	if c.validateOnly() {
 		// The reply has the form of a connection without an ID.
@@ -226,29 +233,35 @@ func (c *call) createConnection() kernel.Reply {
 	return c.waiting(c.reply(conn.wire()), conn.due)
 }
 
-// validateEndpoint returns an error if an endpoint cannot be accepted. The rules about
-// region and service are documented, their order and texts are assumed.
-func (s *State) validateEndpoint(g *NodeGroup, endpointID, address string) (AzureConnection, *apiError) {
+// validateRegistration returns an error if the request or the state of TiDB Cloud prevents a
+// registration. The order and the texts of the errors are assumed.
+func (s *State) validateRegistration(g *NodeGroup, endpointID, address string) *apiError {
 	if endpointID == "" {
-		return AzureConnection{}, invalidArgument("endpointId is required")
+		return invalidArgument("endpointId is required")
 	}
 	if !s.azure.IsEndpointID(endpointID) {
-		return AzureConnection{}, invalidArgument("endpointId '" + endpointID + "' is not the resource ID of an Azure private endpoint")
+		return invalidArgument("endpointId '" + endpointID + "' is not the resource ID of an Azure private endpoint")
 	}
 	if address != "" {
 		if ip, err := netip.ParseAddr(address); err != nil || !ip.Is4() {
-			return AzureConnection{}, invalidArgument("privateIpAddress '" + address + "' is not an IPv4 address")
+			return invalidArgument("privateIpAddress '" + address + "' is not an IPv4 address")
 		}
 	}
 	if g.Cluster.State != ClusterActive {
-		return AzureConnection{}, failedPrecondition("cluster " + g.Cluster.ID + " is " + string(g.Cluster.State) + ", not ACTIVE")
+		return failedPrecondition("cluster " + g.Cluster.ID + " is " + string(g.Cluster.State) + ", not ACTIVE")
 	}
 	if g.Service.State != ServiceActive || g.Service.ID == "" {
-		return AzureConnection{}, failedPrecondition("the private link service of tidb node group " + g.ID + " is " + string(g.Service.State) + ", not ACTIVE")
+		return failedPrecondition("the private link service of tidb node group " + g.ID + " is " + string(g.Service.State) + ", not ACTIVE")
 	}
 	if conn := s.ConnectionTo(g, endpointID); conn != nil && conn.State != EndpointDiscovered {
-		return AzureConnection{}, alreadyExists("private endpoint connection " + conn.ID + " for endpoint '" + endpointID + "' exists and is " + string(conn.State))
+		return alreadyExists("private endpoint connection " + conn.ID + " for endpoint '" + endpointID + "' exists and is " + string(conn.State))
 	}
+	return nil
+}
+
+// validateEndpoint returns an error if an endpoint's state in Azure prevents its registration. The rules
+// about region and service are documented, their order and texts are assumed.
+func (s *State) validateEndpoint(g *NodeGroup, endpointID string) (AzureConnection, *apiError) {
 	a, found := s.azure.Find(g, endpointID)
 	_, location, _ := splitRegion(g.Cluster.Region)
 	switch {

@@ -63,6 +63,8 @@ func (azureAccess) IsEndpointID(id string) bool {
 	return ok && parsed.IsType(network.Namespace, "privateEndpoints")
 }
 
+func (a azureAccess) HasEndpoint(id string) bool { return a.s.arm.Resources[kernel.Lower(id)] != nil }
+
 func (a azureAccess) Find(g *tidbcloud.NodeGroup, endpointID string) (view tidbcloud.AzureConnection, found bool) {
 	conn := a.connection(g, endpointID)
 	if conn == nil {
