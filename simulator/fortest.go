@@ -14,7 +14,7 @@ type TB interface {
 // repeated reads folded into one line, the clouds' error codes and messages, and the reasons
 // why dials through a [Network] failed. The log includes the state changes after the last request.
 // It omits HTTP Digest challenges that the client answered, and shortens the errors of checks
-// that precede the creation of a resource.
+// that precede a creation or deletion in Azure.
 //
 // The test fails if a program makes a call that is not simulated, and if a fault or a
 // failure scripted by FailNextOperation or FailNextAcceptance never happened: such a

@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,46 +13,50 @@ import (
 // out whether it may read network interfaces.
 const permissionProbe = "/networkinterfaces/none"
 
-// noteChecks replaces the errors that precede every successful creation with short notes, so that they
-// do not look like the cause of a failure. If the write never follows, the error may be that cause, and
-// it stays. So does the error of a request that met a fault.
+// noteChecks replaces the errors that precede every successful creation or deletion with short notes, so
+// that they do not look like the cause of a failure. If the write never follows, the error may be that
+// cause, and it stays. So does the error of a request that met a fault.
 func noteChecks(entries []logEntry) {
-	later := laterWrites{put: map[string]bool{}}
+	later := azureWrites{}
 	for i, e := range slices.Backward(entries) {
-		later.add(e.Entry)
-		if note := later.noteFor(e); note != "" && e.Fault == "" {
+		if e.Cloud == string(kernel.Azure) && e.isWrite() {
+			later[azureWrite{e.Method, pathKey(e.Path)}] = true
+		}
+		if note := e.noteBefore(later); note != "" && e.Fault == "" {
 			entries[i].cloudError, entries[i].note = cloudError{}, note
 		}
 	}
 }
 
-// laterWrites are the writes to Azure that follow an entry, whether or not they succeeded.
-type laterWrites struct {
-	exist bool
-	put   map[string]bool // by pathKey
-}
+// azureWrite identifies a write to Azure, whether or not it succeeded.
+type azureWrite struct{ method, pathKey string }
 
-func (w *laterWrites) add(e Entry) {
-	if e.Cloud != string(kernel.Azure) || !e.isWrite() {
-		return
-	}
-	w.exist = true
-	if e.Method == http.MethodPut {
-		w.put[pathKey(e.Path)] = true
-	}
-}
+type azureWrites map[azureWrite]bool
 
-// noteFor returns the note for a check, or "" for any other entry. A note states what the response
-// means, because the simulator cannot know why a client sent the request.
-func (w *laterWrites) noteFor(e logEntry) string {
+func (w azureWrites) has(method, path string) bool { return w[azureWrite{method, pathKey(path)}] }
+
+// noteBefore returns the note for a check that the writes follow, or "" for any other entry. A note states
+// what the response means, because the simulator cannot know why a client sent the request.
+func (e logEntry) noteBefore(later azureWrites) string {
 	notFound := e.Method == http.MethodGet && e.code == "ResourceNotFound"
 	switch {
-	case notFound && w.put[pathKey(e.Path)]:
-		return "not created yet"
-	case notFound && w.exist && strings.HasSuffix(pathKey(e.Path), permissionProbe):
+	case notFound && later.has(http.MethodPut, e.Path):
+		return "does not exist yet"
+	case notFound && len(later) > 0 && strings.HasSuffix(pathKey(e.Path), permissionProbe):
 		return "read is permitted"
-	case e.ValidateOnly && e.missingEndpoint != "" && w.put[pathKey(e.missingEndpoint)]:
-		return "endpoint not created yet"
+	case e.endpointMissing && later.has(http.MethodPut, e.validatedEndpoint()):
+		return "endpoint does not exist yet"
+	case e.Status == http.StatusConflict && later.has(http.MethodDelete, e.validatedEndpoint()):
+		return "already registered"
 	}
 	return ""
+}
+
+// validatedEndpoint returns the ID of the private endpoint in a validation request, or "".
+func (e logEntry) validatedEndpoint() string {
+	var body struct{ EndpointID string }
+	if e.ValidateOnly && e.Exchange != nil {
+		_ = json.Unmarshal(e.Exchange.RequestBody, &body) // another format leaves the field empty
+	}
+	return body.EndpointID
 }

@@ -15,16 +15,17 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-func TestLogOfAHealthyConnect(t *testing.T) {
+func TestLogOfAHealthyRun(t *testing.T) {
 	t.Parallel()
-	checkLog(t, "healthy_connect", func(t *testing.T, c *endpointtest.Clouds) {
+	checkLog(t, "healthy", func(t *testing.T, c *endpointtest.Clouds) {
 		_, err := c.Client.Connect(t.Context(), c.Spec, nil)
 		succeed(t, err)
+		succeed(t, c.Client.Disconnect(t.Context(), c.Spec, nil))
 	})
 }
 
-// clientError matches the status of a 400 or 404 response with its note or code, and the colon before a message.
-var clientError = regexp.MustCompile(`-> (40[04].*?), by (?:Go SDK|client)(:?)`)
+// clientError matches the status 400, 404 or 409 with its note or code, and the colon before a message.
+var clientError = regexp.MustCompile(`-> (40[049].*?), by (?:Go SDK|client)(:?)`)
 
 func TestLogShortensOnlyChecksBeforeAWrite(t *testing.T) {
 	t.Parallel()
@@ -52,7 +53,7 @@ func TestLogShortensOnlyChecksBeforeAWrite(t *testing.T) {
 		deny        = inject(simulator.Fault{Method: http.MethodPut, Status: http.StatusForbidden})
 	)
 	const notFound, rejected = "404 ResourceNotFound:", "400:"
-	notes := []string{"404 (not created yet)", "404 (read is permitted)", "400 (endpoint not created yet)"}
+	notes := []string{"404 (does not exist yet)", "404 (read is permitted)", "400 (endpoint does not exist yet)"}
 	for name, test := range map[string]struct {
 		state simulator.EndpointState
 		steps []step
@@ -67,6 +68,8 @@ func TestLogShortensOnlyChecksBeforeAWrite(t *testing.T) {
 		"another resource": {"", []step{send(http.MethodGet, "virtualNetworks/misspelled"), create}, []string{notFound}},
 		"paused cluster":   {"", []step{pause, check, create}, []string{rejected}},
 		"endpoint exists":  {"Creating", []step{check, create}, []string{rejected}},
+		"deletion":         {"Active", []step{check, send(http.MethodDelete, "privateEndpoints/tidb")}, []string{"409 (already registered)"}},
+		"no deletion":      {"Active", []step{check, create, deleteOther}, []string{"409:"}},
 		"injected fault": {
 			"", []step{inject(simulator.Fault{Status: http.StatusNotFound, Code: "ResourceNotFound"}), read, create},
 			[]string{"404 [refuse] ResourceNotFound:"},

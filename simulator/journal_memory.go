@@ -51,7 +51,7 @@ func newJournal(o Options, secrets *kernel.Secrets) journal {
 }
 
 func (e *heldEntry) total() int {
-	return entryBytes + len(e.Path) + len(e.Query) + len(e.Resource) + len(e.From) + len(e.To) + len(e.Caller) + len(e.Arguments) + len(e.message) + len(e.missingEndpoint) + e.size
+	return entryBytes + len(e.Path) + len(e.Query) + len(e.Resource) + len(e.From) + len(e.To) + len(e.Caller) + len(e.Arguments) + len(e.message) + e.size
 }
 
 func (j *journal) add(e heldEntry) {
@@ -130,7 +130,7 @@ func (j *journal) record(now time.Time, r *kernel.Request, header map[string][]s
 		e.Fault, e.FaultID, e.Cause = met.Kind, met.id, met.entry
 	}
 	if j.limit > 0 {
-		e.digest, e.missingEndpoint = digestRoleOf(r, reply), reply.MissingEndpoint
+		e.digest, e.endpointMissing = digestRoleOf(r, reply), reply.EndpointMissing
 		e.hold(header, r, reply, met.what(), j.secrets)
 	}
 	j.add(e)

@@ -71,9 +71,9 @@ type Reply struct {
 	// Unsupported marks the reply to a call that is not simulated, or not all of it.
 	Unsupported bool
 
-	// MissingEndpoint is the ID of the private endpoint that TiDB Cloud rejected because it does not
-	// exist in Azure. The body does not distinguish that from an endpoint of another service.
-	MissingEndpoint string
+	// EndpointMissing reports that TiDB Cloud rejected a private endpoint because it does not exist in
+	// Azure. The body does not distinguish that from an endpoint of another service.
+	EndpointMissing bool
 }
 
 // Cloud names the party that answered a request.

@@ -215,9 +215,7 @@ func (c *call) createConnection() kernel.Reply {
 	a, err := c.s.validateEndpoint(g, body.EndpointID)
 	if err != nil {
 		reply := c.fail(err)
-		if !c.s.azure.HasEndpoint(body.EndpointID) {
-			reply.MissingEndpoint = body.EndpointID
-		}
+		reply.EndpointMissing = !c.s.azure.HasEndpoint(body.EndpointID)
 		return reply
 	}
 	if c.validateOnly() {
