@@ -120,6 +120,56 @@ func TestPolicyDenial(t *testing.T) {
 	})
 }
 
+func TestNotFoundInTiDBCloud(t *testing.T) {
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
+		err := clouds.Simulator.InjectFault(simulator.Fault{
+			Cloud:  "tidbcloud",
+			Status: http.StatusNotFound,
+			Code:   "49900004",
+			Times:  -1,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrNotFound) {
+			t.Fatalf("got %v, want ErrNotFound", err)
+		}
+	})
+}
+
+func TestNotFoundInAzure(t *testing.T) {
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
+		err := clouds.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Status: http.StatusNotFound, Code: "ResourceNotFound", Times: -1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrNotFound) {
+			t.Fatalf("got %v, want ErrNotFound", err)
+		}
+	})
+}
+
+func TestPausedCluster(t *testing.T) {
+	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
+		poller, err := clouds.TiDB.BeginPauseCluster(t.Context(), clouds.Spec.NodeGroup.Cluster, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := poller.PollUntilDone(t.Context(), nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); !errors.Is(err, endpoint.ErrInvalidState) {
+			t.Fatalf("got %v, want ErrInvalidState", err)
+		}
+		if _, err := clouds.TiDB.BeginResumeCluster(t.Context(), clouds.Spec.NodeGroup.Cluster, nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := clouds.Client.Connect(t.Context(), clouds.Spec, nil); err != nil {
+			t.Fatal(err)
+		}
+	})
+}
+
 func TestMissingRole(t *testing.T) {
 	onEachClock(t, func(t *testing.T, clouds *endpointtest.Clouds) {
 		if err := clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, simulator.AzureRoleReader); err != nil {
