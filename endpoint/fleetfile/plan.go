@@ -45,7 +45,7 @@ type PlanOptions struct {
 // Plan is what applying a file would do. Changing its fields does not affect [Plan.Apply].
 //
 // Store a *Plan in a named field. A struct that embeds it inherits its String and Equal methods, which ignore the
-// struct's other fields. go-cmp ignores its options for a *Plan, so to compare parts of two plans, compare
+// struct's other fields. go-cmp uses the Equal method, so to compare parts of two plans, compare
 // their fields, such as Entries and Summary.
 type Plan struct {
 	// Summary counts the entries and deletions.
