@@ -15,14 +15,15 @@ const permissionProbe = "/networkinterfaces/none"
 
 // noteChecks replaces the errors that precede every successful creation or deletion with short notes, so
 // that they do not look like the cause of a failure. If the write never follows, the error may be that
-// cause, and it stays. So does the error of a request that met a fault.
+// cause, and it stays. So does the error of a request that met a fault or a stale replica.
 func noteChecks(entries []logEntry) {
 	later := azureWrites{}
 	for i, e := range slices.Backward(entries) {
 		if e.Cloud == string(kernel.Azure) && e.isWrite() {
 			later[azureWrite{e.Method, pathKey(e.Path)}] = true
 		}
-		if note := e.noteBefore(later); note != "" && e.Fault == "" {
+		undisturbed := e.Fault == "" && e.Behind == 0
+		if note := e.noteBefore(later); note != "" && undisturbed {
 			entries[i].cloudError, entries[i].note = cloudError{}, note
 		}
 	}

@@ -64,7 +64,7 @@ func TestLogShortensOnlyChecksBeforeAWrite(t *testing.T) {
 		"no write":         {"", []step{read, probe, check}, []string{notFound, notFound, rejected}},
 		"TiDB Cloud write": {"", []step{read, probe, check, pause}, []string{notFound, notFound, rejected}},
 		"earlier write":    {"", []step{deny, create, read, probe, check}, []string{notFound, notFound, rejected}},
-		"unrelated write":  {"", []step{read, check, deleteOther}, []string{notFound, rejected}},
+		"unrelated write":  {"", []step{read, probe, check, deleteOther}, []string{notFound, notes[1], rejected}},
 		"another resource": {"", []step{send(http.MethodGet, "virtualNetworks/misspelled"), create}, []string{notFound}},
 		"paused cluster":   {"", []step{pause, check, create}, []string{rejected}},
 		"endpoint exists":  {"Creating", []step{check, create}, []string{rejected}},
@@ -87,6 +87,24 @@ func TestLogShortensOnlyChecksBeforeAWrite(t *testing.T) {
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("%s: the errors differ (-want +got):\n%s\n%s", name, diff, log)
 		}
+	}
+}
+
+func TestLogKeepsAStale404(t *testing.T) {
+	t.Parallel()
+	failing := &fakeT{failed: true}
+	synctest.Test(t, func(t *testing.T) {
+		lag := simulator.Options{ReadLag: simulator.ReadLag{Azure: time.Minute, Steady: true}}
+		c, err := endpointtest.NewForTest(failing, &endpointtest.Options{Simulator: lag})
+		succeed(t, err)
+		time.Sleep(time.Minute)
+		_ = createInRegion(t.Context(), c, "eastus2") // the poller's final read is stale too
+		callAzure(t, c.Simulator, http.MethodGet, c.Spec.ID().String())
+		_ = createInRegion(t.Context(), c, "eastus2")
+		failing.end()
+	})
+	if log := failing.logs[0]; !strings.Contains(log, "404 [read 1m0s behind] ResourceNotFound") || strings.Contains(log, "does not exist yet") {
+		t.Errorf("the log must show the stale 404 as an error:\n%s", log)
 	}
 }
 
