@@ -53,7 +53,7 @@ func describedIn(t *testing.T, variable string) []*operation {
 	t.Helper()
 	file := os.Getenv(variable)
 	if file == "" {
-		t.Run("TiDB Cloud", func(t *testing.T) { t.Skipf("%s is not set; see CONTRIBUTING.md", variable) })
+		t.Run("TiDB Cloud", func(t *testing.T) { t.Skipf("%s is not set; see docs/project/development.md", variable) })
 		return nil
 	}
 	content, err := os.ReadFile(file)
