@@ -96,7 +96,7 @@
 //
 // # Stale reads and transient errors
 //
-// The client believes what its reads show, but waits before it believes that something is missing.
+// The client trusts a read that finds a resource, but confirms a read that does not.
 // It replaces an endpoint, or treats it as gone without having deleted it, only after six reads that
 // span [ClientOptions].ConfirmAfter agree. During this time the action is [ActionConfirm].
 //
@@ -116,7 +116,9 @@
 //
 //   - Connection: the link between a private endpoint and its endpoint service. Azure reports
 //     its status in [EndpointSnapshot].ConnectionStatus, and TiDB Cloud in [Connection].
-//   - Registration: TiDB Cloud's record of an endpoint that has been accepted.
+//   - Registration: TiDB Cloud's record of an endpoint that it has discovered or accepted.
+//     [StatusNotRegistered] and [StateUnregistered] mean that there is no such record.
+//     [FindingKindNotRegistered] means that nobody has accepted the endpoint, which may be DISCOVERED.
 //   - Target: the private link service that an endpoint connects to.
 //   - Operation: work that Azure continues asynchronously after it accepts a request.
 //   - Look: one read of both clouds.

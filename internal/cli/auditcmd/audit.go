@@ -99,7 +99,7 @@ name, and then run the command in the warning, which has --host-names-unused.`,
 			flags.StringArrayVar(&subscriptions, "subscription", nil, "`ID` of an Azure subscription to audit (repeatable, default $"+base.EnvSubscription+")")
 			flags.StringArrayVar(&clusters, "cluster", nil, "ID or name of a `cluster` to audit (repeatable, default $"+base.EnvCluster+", or all clusters on Azure)")
 			flags.BoolVarP(&all, "all-clusters", "A", false, "Audit all clusters on Azure, even if a default cluster is set")
-			flags.DurationVar(&interval, "interval", defaultInterval, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check.")
+			flags.DurationVar(&interval, "interval", defaultInterval, "`Duration` to wait before rechecking an endpoint and reporting it as safe to delete. A negative value skips the second check, so nothing is reported as safe to delete.")
 			intervalFlag = flags.Lookup("interval")
 			deletion.addFlags(flags)
 		},
