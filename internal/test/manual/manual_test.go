@@ -74,7 +74,7 @@ const index = "docs/README.md"
 func TestLinks(t *testing.T) {
 	t.Parallel()
 	pages, anchors, linked := manual(t), map[string]bool{}, map[string]bool{}
-	for _, p := range pages {
+	for _, p := range append(pages, readPage(t, "internal/compat/README.md")) {
 		for _, m := range heading.FindAllStringSubmatch(p.text, -1) {
 			anchors[p.name+"#"+strings.ReplaceAll(unanchored.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-")] = true
 		}
