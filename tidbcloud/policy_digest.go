@@ -39,6 +39,7 @@ type digestPolicy struct {
 type digestSession struct {
 	challenge *digest.Challenge
 	count     atomic.Int64
+	rejected  atomic.Bool // the nonce may have expired, so it is not used until a challenge repeats it
 }
 
 func newDigestPolicy(cred *Credential, endpoints ...*url.URL) *digestPolicy {
@@ -54,6 +55,9 @@ func (p *digestPolicy) Do(req *policy.Request) (*http.Response, error) {
 	p.mu.Lock()
 	session := p.sessions[u.Host]
 	p.mu.Unlock()
+	if session != nil && session.rejected.Load() {
+		session = nil
+	}
 
 	resp, err := p.send(req.WithContext(pipeline.With(req.Raw().Context(), pipeline.Call{Expects: isChallenge})), session)
 	if err != nil || resp.StatusCode != http.StatusUnauthorized || len(resp.Header.Values("WWW-Authenticate")) == 0 {
@@ -83,16 +87,8 @@ func (p *digestPolicy) adopt(host string, challenge *digest.Challenge) *digestSe
 	if session := p.sessions[host]; session == nil || session.challenge.Nonce != challenge.Nonce {
 		p.sessions[host] = &digestSession{challenge: challenge}
 	}
+	p.sessions[host].rejected.Store(false)
 	return p.sessions[host]
-}
-
-// forget discards a session whose nonce may have expired, unless another request has already replaced it.
-func (p *digestPolicy) forget(host string, session *digestSession) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.sessions[host] == session {
-		delete(p.sessions, host)
-	}
 }
 
 // send signs a copy of req for the session, if there is one, and sends it. The response
@@ -118,8 +114,8 @@ func (p *digestPolicy) send(req *policy.Request, session *digestSession) (*http.
 	resp, err := signed.Next()
 	if resp != nil {
 		resp.Request = pipeline.Unsigned(req.Raw())
-		if resp.StatusCode == http.StatusUnauthorized && !isChallenge(resp) {
-			p.forget(req.Raw().URL.Host, session)
+		if session != nil && resp.StatusCode == http.StatusUnauthorized && !isChallenge(resp) {
+			session.rejected.Store(true)
 		}
 	}
 	return resp, err

@@ -47,3 +47,21 @@ func TestDigestForgetsRejectedNonce(t *testing.T) {
 		})
 	}
 }
+
+// A server can issue the same nonce again, and reject a count that it has already seen.
+func TestDigestKeepsCountOfReissuedNonce(t *testing.T) {
+	t.Parallel()
+	service := newGate(replies(reply{Body: anyResource}, reply{Status: http.StatusUnauthorized}, reply{Body: anyResource}))
+	client := newClient(t, transportFunc(func(req *http.Request) (*http.Response, error) {
+		service.nonces = 0
+		return service.Do(req)
+	}))
+	for i, want := range []error{nil, tidbcloud.ErrAuthentication, nil, nil} {
+		if _, err := client.GetCluster(t.Context(), clusterID, nil); !errors.Is(err, want) {
+			t.Fatalf("call %d: error = %v, want %v", i, err, want)
+		}
+	}
+	if diff := cmp.Diff([]int{1, 2, 3, 4}, service.counts); diff != "" || service.refused != 2 {
+		t.Errorf("%d challenges, want 2; counts (-want +got):\n%s", service.refused, diff)
+	}
+}
