@@ -77,7 +77,7 @@ func (c *Client) goneAfterRejection(ctx context.Context, op string, t watched, f
 	}
 	// A request that was postponed or interrupted has not failed, and the caller must be able to resume.
 	var postponed *RateLimitError
-	if errors.As(err, &postponed) || pipeline.Ended(ctx) != nil {
+	if interrupted := err != nil && pipeline.Ended(ctx) != nil; interrupted || errors.As(err, &postponed) {
 		return false, err
 	}
 	return false, first

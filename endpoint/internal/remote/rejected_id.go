@@ -30,7 +30,8 @@ func (e *Endpoint) readAfterRejection(ctx context.Context, id string, first erro
 		}
 	}
 	// A request that was postponed or interrupted has not failed, and the caller must be able to resume.
-	if _, postponed := errs.LimitedUntil(err); postponed || pipeline.Ended(ctx) != nil {
+	_, postponed := errs.LimitedUntil(err)
+	if interrupted := err != nil && pipeline.Ended(ctx) != nil; postponed || interrupted {
 		return errs.Wrap(opReadConnection, e.ID.String(), err)
 	}
 	return errs.Wrap(opReadConnection, e.ID.String(), first)
