@@ -65,7 +65,7 @@ func record(ctx context.Context, s settings, from surroundings, log func(string,
 	defer func() {
 		after, cancel := context.WithTimeout(context.WithoutCancel(ctx), removal)
 		defer cancel()
-		log("cleaning up: deleting %s and its registrations, which takes a few minutes; if you interrupt this, run with %s=clean", prefix+run, envSwitch)
+		log("cleaning up: deleting %s and its registrations; if you interrupt this, run with %s=clean", prefix+run, envSwitch)
 		stage.lag.awaitAcceptances(after)
 		if removed := plain.remove(after, &s, prefix+run); removed != nil {
 			err = errors.Join(err, fmt.Errorf("remove what the run has made: %w", removed))

@@ -34,8 +34,14 @@ func redactMessages(value any) {
 const shortestName = 3
 
 // learn adds a name to those that are replaced in messages. A name such as "network" reveals nothing there.
+// The words of a name count too, because a message can attach other text to them.
 func (r *replacements) learn(name string) {
 	name = strings.ToLower(strings.TrimSpace(name))
+	if words := strings.Fields(name); len(words) > 1 {
+		for _, word := range words {
+			r.learn(word)
+		}
+	}
 	if len(name) < shortestName || slices.Contains(r.names, name) || holds(usualWords, name) {
 		return
 	}
@@ -84,11 +90,14 @@ func (s *scrubber) leadingName(text string) string {
 
 // word keeps plain words and small numbers, replaces host names and what token knows, and redacts the rest.
 func (s *scrubber) word(text string) string {
-	lower, plain := strings.ToLower(text), proseWord.MatchString(text)
-	if plain && slices.ContainsFunc(s.names, func(name string) bool { return holds(lower, name) }) {
+	plain := proseWord.MatchString(text)
+	if plain && s.containsName(text) {
 		return redacted
 	}
 	if known, ok := s.token(text); ok {
+		if s.containsName(known) { // token keeps the segments of a path that look like resource types
+			return redacted
+		}
 		return known
 	}
 	switch head, _, _ := strings.Cut(text, "/"); {
@@ -98,4 +107,9 @@ func (s *scrubber) word(text string) string {
 		return s.host(head, "")
 	}
 	return text
+}
+
+func (s *scrubber) containsName(text string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc(s.names, func(name string) bool { return holds(lower, name) })
 }

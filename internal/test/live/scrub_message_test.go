@@ -15,9 +15,11 @@ func TestScrubMessages(t *testing.T) {
 	for name, test := range map[string]struct{ body, want string }{
 		"name":              {`{"message":"Cluster 'FABRIKAM orders 2025x' is paused, like billing."}`, `{"message":"Cluster 'name-2' is paused, like name-3."}`},
 		"name in a word":    {`{"message":"See cluster=billing and billing's state."}`, `{"message":"See redacted and redacted state."}`},
+		"part of a name":    {`{"message":"See name=Fabrikam orders's state."}`, `{"message":"See redacted redacted state."}`},
+		"name in a URL":     {`{"message":"See https://wiki.corp.example/billing/x"}`, `{"message":"See redacted"}`},
 		"name after a type": {`{"message":"Microsoft.Network/privateEndpoints/jane is in use."}`, `{"message":"redacted is in use."}`},
 		"name in a list":    {`{"message":"Used by jane (payroll)."}`, `{"message":"Used by name-4 (name-5)."}`},
-		"host name":         {`{"message":"Ask wiki.fabrikam.example/cloud or db.corp."}`, `{"message":"Ask host1.example.com or host2.example.com."}`},
+		"host name":         {`{"message":"Ask wiki.contoso.example/cloud or db.corp."}`, `{"message":"Ask host1.example.com or host2.example.com."}`},
 		"ordinary message":  {`{"message":" Set properties.subnet.id,  e.g. in Microsoft.Network (vnet)!"}`, `{"message":" Set properties.subnet.id,  e.g. in Microsoft.Network (vnet)!"}`},
 		"policy denial": {
 			`{"error":{"code":"RequestDisallowedByPolicy","message":"Ask Miller.","additionalInfo":[{"info":{"description":"Contoso","contosoRegions":1}}]}}`,

@@ -62,8 +62,6 @@ var ownService = []step{
 		request{method: "PUT", path: "$NETWORK/privateEndpoints/pending", version: netVersion, body: pendingBody}),
 	done("make a private link service", request{method: "PUT", path: "$NETWORK/privateLinkServices/service", version: netVersion, body: serviceBody}),
 	done("read it", request{method: "GET", path: "$NETWORK/privateLinkServices/service", version: netVersion}),
-	refused("make an endpoint in a region without the network", 400, "InvalidResourceReference",
-		request{method: "PUT", path: "$NETWORK/privateEndpoints/wrong-region", version: netVersion, body: `{"location":"$OTHER",` + pendingBody[len(`{"location":"$REGION",`):]}),
 	done("make an endpoint with a manual connection", request{method: "PUT", path: "$NETWORK/privateEndpoints/pending", version: netVersion, body: pendingBody}),
 	kept("read it while it is pending", request{method: "GET", path: "$NETWORK/privateEndpoints/pending", version: netVersion}, "NIC",
 		func(reply any) any { return in(reply, "properties", "networkInterfaces", 0, "id") }),

@@ -13,7 +13,10 @@ const otherRegionBody = `{"location":"$OTHER","properties":{"subnet":{"id":"$NET
 
 // otherRegion records how both clouds treat an endpoint outside the cluster's region. It runs last, because an
 // Azure policy may forbid the second region.
-var otherRegion = withTiDBCloud([]step{
+var otherRegion = append([]step{
+	refused("make an endpoint in a region without the network", 400, "InvalidResourceReference",
+		request{method: "PUT", path: "$NETWORK/privateEndpoints/wrong-region", version: netVersion, body: `{"location":"$OTHER",` + pendingBody[len(`{"location":"$REGION",`):]}),
+}, withTiDBCloud([]step{
 	{name: "find the endpoint service", do: findService},
 	done("make a network in another region", request{method: "PUT", path: "$NETWORK/virtualNetworks/elsewhere", version: netVersion, body: elsewhereBody}),
 	observed("make an endpoint there", request{method: "PUT", path: "$NETWORK/privateEndpoints/other-region", version: netVersion, body: otherRegionBody}),
@@ -22,4 +25,4 @@ var otherRegion = withTiDBCloud([]step{
 		return s.isRefusal("an endpoint in another region", s.validate(ctx, "other-region", "10.91.0.4"), tidbcloud.ErrInvalidArgument)
 	}},
 	observed("delete it", request{method: "DELETE", path: "$NETWORK/privateEndpoints/other-region", version: netVersion}),
-})
+})...)
