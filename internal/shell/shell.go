@@ -5,6 +5,8 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Syntax is a set of quoting rules.
@@ -26,6 +28,14 @@ func syntaxOf(system string, getenv func(string) string) Syntax {
 		return Windows
 	}
 	return POSIX
+}
+
+// Pastable reports whether a printed command can carry text in quotes. A terminal acts on control characters
+// and line separators, and direction characters make a command look different from what it runs.
+func Pastable(text string) bool {
+	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool {
+		return unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control)
+	})
 }
 
 // Quote returns arg as one argument. It adds quotes only if they are needed.

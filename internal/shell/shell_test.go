@@ -68,3 +68,28 @@ func TestPOSIXPart(t *testing.T) {
 		}
 	}
 }
+
+func TestPastable(t *testing.T) {
+	for text, want := range map[string]bool{
+		"":                           true,
+		"東京\u3000支社":                 true,
+		"no\u00a0break\u202f":        true,
+		"\U0001f469\u200d\U0001f4bb": true, // an emoji with a joiner
+		"می\u200cروم":                true, // Persian with a non-joiner
+		"soft\u00adhyphen":           true,
+		"\ue000\U0001fae9":           true, // private use, and newer than Go's tables
+		"a\tb":                       false,
+		"a\nb":                       false,
+		"\x1b[2J":                    false,
+		"\u009b2J":                   false,
+		"a\u2028b":                   false,
+		"a\u202eb":                   false,
+		"a\u2066b":                   false,
+		"a\u200fb":                   false,
+		"\xff":                       false,
+	} {
+		if got := Pastable(text); got != want {
+			t.Errorf("%+q: got %t", text, got)
+		}
+	}
+}

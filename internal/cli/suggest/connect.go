@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 )
 
 // subnetPlaceholder stands for a subnet that the user must fill in.
@@ -46,18 +46,26 @@ func ConnectArgs(spec endpoint.Spec) []string {
 
 // printable returns the spec without the settings that a printed command cannot express, and describes them.
 func printable(spec endpoint.Spec) (_ endpoint.Spec, omitted []string) {
-	if failure.Plain(spec.RequestMessage) != spec.RequestMessage {
+	if !shell.Pastable(spec.RequestMessage) {
 		spec.RequestMessage = ""
 		omitted = append(omitted, "the request message")
 	}
 	spec.Tags = maps.Clone(spec.Tags)
 	for _, name := range slices.Sorted(maps.Keys(spec.Tags)) {
-		if text := name + spec.Tags[name]; strings.Contains(name, "=") || failure.Plain(text) != text {
+		if strings.Contains(name, "=") || !shell.Pastable(name+"="+spec.Tags[name]) {
 			delete(spec.Tags, name)
 			omitted = append(omitted, "the tag "+strconv.Quote(name))
 		}
 	}
 	return spec, omitted
+}
+
+// ifComplete returns a claim that the command for spec keeps the settings, or "" if the command omits one.
+func ifComplete(spec endpoint.Spec, claim string) string {
+	if _, omitted := printable(spec); omitted != nil {
+		return ""
+	}
+	return claim
 }
 
 // merged returns the spec that the user typed, completed with the settings of the existing endpoint.

@@ -31,7 +31,7 @@ func (s Suggester) move(ctx context.Context, spec endpoint.Spec, found endpoint.
 		return deletion
 	}
 	return base.Suggestion{
-		Purpose: "First check --cluster and --node-group. To delete the old endpoint and re-create it for this node group with the same settings",
+		Purpose: "First check --cluster and --node-group. To delete the old endpoint and re-create it for this node group" + ifComplete(spec, " with the same settings"),
 		Command: deletion.Command + " && " + s.connect(spec),
 	}
 }
