@@ -58,3 +58,26 @@ func TestPruningErrorsHaveCodesAndAdvice(t *testing.T) {
 		}
 	})
 }
+
+func TestApplyReportsEachMissingSubnet(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		file := f.shop("orders", "billing", "search", "cache")
+		for i, name := range []string{"orders-subnet", "billing-subnet", "typo", "typo"} {
+			subnet := f.Spec.SubnetID
+			subnet.Name = name
+			file.Endpoints[i].Subnet = subnet.String()
+		}
+		_, err := f.plan(file, fleetfile.PlanOptions{}).Apply(f.Context(), nil)
+		_ = f.sharedError(err, endpoint.CodeNotFound)
+		var list interface{ Unwrap() []error }
+		if !errors.As(err, &list) {
+			f.Fatalf("got %v, want a list", err)
+		}
+		var entries []string
+		for _, one := range list.Unwrap() {
+			entry, _, _ := strings.Cut(one.Error(), ":")
+			entries = append(entries, entry)
+		}
+		f.equal([]string{`fleet file entry 1 ("orders")`, `fleet file entry 2 ("billing")`, `fleet file entry 3 ("search") and 1 more`}, entries)
+	})
+}

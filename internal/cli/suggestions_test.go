@@ -204,3 +204,29 @@ func TestSuggestedDeletionAfterClusterIsRecreated(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestSuggestionKeepsUnusualText(t *testing.T) {
+	t.Parallel()
+	for state, claim := range map[string]string{"rejected": "keep its settings", "cluster re-created": "the same settings"} {
+		for text, kept := range map[string]bool{"\u3000東京\u3000支社\u00a0": true, "a\u202eb": false} {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSpecTest(t)
+				spec := s.stored()
+				spec.Tags, spec.RequestMessage = map[string]string{"office": text}, text
+				brokenStates[state](s, spec)
+				time.Sleep(time.Hour)
+				log := s.piped("inspect orders").log
+				s.equal(kept, strings.Contains(log, claim))
+				if !kept {
+					s.wantTimes(log, map[string]int{"the suggested command omits": 2, text: 0, ", run:": 1})
+					return
+				}
+				s.paste(s.suggestion("inspect orders"))
+				repaired, err := s.client.Azure().GetPrivateEndpoint(t.Context(), spec.ID(), nil)
+				s.require(err)
+				s.equal(text, repaired.Tags["office"])
+				s.equal(true, strings.Contains(log, "--message '"+text+"'"))
+			})
+		}
+	}
+}

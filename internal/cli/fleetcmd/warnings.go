@@ -12,7 +12,9 @@ import (
 
 // warnings returns all warnings so far.
 func (c *command) warnings() []string {
-	all := c.worded(c.run.Warnings())
+	all := c.worded(slices.DeleteFunc(c.run.Warnings(), func(w fleetrun.Warning) bool {
+		return w.IsItemError() && c.app.OneScreen() // a screen ends with every cause
+	}))
 	if len(c.file.ignored) == 0 {
 		return all
 	}

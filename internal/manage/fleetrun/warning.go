@@ -25,6 +25,9 @@ type Warning struct {
 	Leftovers []endpoint.Spec
 }
 
+// IsItemError reports whether the warning only repeats the error of an item, which an interruption would hide.
+func (w Warning) IsItemError() bool { return w.Text == "" && w.Cause != nil }
+
 // String words the warning for Go programs.
 func (w Warning) String() string {
 	switch {

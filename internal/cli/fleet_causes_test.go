@@ -1,0 +1,201 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
+)
+
+const (
+	applyFleet    = "fleet -f $DIR/fleet.yaml --fail-fast"
+	readerRole    = "> sim AssignRole subscriptionId=$SUB role=Reader\n"
+	missingRole   = "does not have authorization"
+	missingSubnet = "the subnet does not exist"
+)
+
+// numberedEntries returns n entries of a fleet file. In fields, NAME stands for the entry's name.
+func numberedEntries(n int, fields string) string {
+	var text strings.Builder
+	for i := range n {
+		text.WriteString(strings.ReplaceAll("|   - {endpoint: NAME, "+fields+"}\n", "NAME", fmt.Sprint("svc-", i)))
+	}
+	return text.String()
+}
+
+func (s specTest) writeFleet(entries string) {
+	s.play("> file fleet.yaml\n| name: shop\n| endpoints:\n" + entries)
+}
+
+func (s specTest) piped(line string) result { return s.runOn(line, func(*base.Machine) {}) }
+
+// jsonProblems returns the number of problems in the JSON error of a command line.
+func (s specTest) jsonProblems(line string) int {
+	s.t.Helper()
+	r := s.piped(line + " --quiet -o json")
+	s.equal(exit.Failed, r.code)
+	var last struct{ Error struct{ Details []struct{} } }
+	lines := strings.Split(strings.TrimSpace(r.log), "\n")
+	s.require(json.Unmarshal([]byte(lines[len(lines)-1]), &last))
+	return max(1, len(last.Error.Details))
+}
+
+func TestFleetStatesASharedCauseOnce(t *testing.T) {
+	t.Parallel()
+	groups := func(name string) string { return "> repeat 20 sim AddVirtualNetwork resourceGroup=" + name + "\n" }
+	cases := testsize.Table(t)
+	for _, test := range []struct {
+		name, setup, fields, cause string
+		failsPlan                  bool
+		// listedPerEntry means that a detail of the message keeps the entries apart in pipes.
+		listedPerEntry bool
+		// tracedPerRequest means that pipes get a problem for each request. Timing decides how many entries share one.
+		tracedPerRequest bool
+	}{
+		{name: "role", setup: readerRole, cause: missingRole},
+		{name: "role in groups with the entries' names", setup: groups("svc-%d") + readerRole, fields: "resourceGroup: NAME, subnet: vnet/default", cause: missingRole},
+		{name: "role in groups with a prefix", setup: groups("rg-svc-%d") + readerRole, fields: "resourceGroup: rg-NAME", cause: missingRole, listedPerEntry: true},
+		{name: "subnet", fields: "subnet: vnet/typo", cause: missingSubnet, failsPlan: true},
+		{name: "paused cluster", setup: pauseCluster, cause: "is PAUSED", failsPlan: true},
+		{name: "API key", setup: "> env TIDBCLOUD_PRIVATE_KEY=wrong\n", cause: "401 Unauthorized", failsPlan: true, tracedPerRequest: true},
+	} {
+		for _, n := range []int{1, 2, 20} {
+			cases.Add(fmt.Sprintf("%s, %d entries", test.name, n), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					s := newSpecTest(t)
+					s.play(test.setup)
+					s.writeFleet(numberedEntries(n, test.fields))
+					once := map[string]int{test.cause: 1, "Error:": 1, "Remedy:": 1, fmt.Sprintf("and %d more: ", n-1): min(1, n-1)}
+
+					progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
+					s.wantTimes(progress, map[string]int{test.cause: 1})
+					s.wantTimes(result, once)
+					s.wantTimes(result, map[string]int{" Not ": n})
+					s.wantTimes(s.screen(applyFleet+" --quiet"), once)
+					if test.failsPlan {
+						s.wantTimes(s.screen(applyFleet+" --dry-run"), once)
+					}
+
+					if test.tracedPerRequest {
+						return
+					}
+					listed := 1
+					if test.listedPerEntry {
+						listed = n
+					}
+					s.wantTimes(s.piped(applyFleet).log, map[string]int{test.cause: listed})
+					s.equal(listed, s.jsonProblems(applyFleet))
+				})
+			})
+		}
+	}
+	cases.Run()
+}
+
+func TestFleetSeparatesMissingResources(t *testing.T) {
+	t.Parallel()
+	cases := testsize.Table(t)
+	for fields, resource := range map[string]string{
+		"subnet: vnet/NAME":        "subnet vnet/NAME:",
+		"subnet: vnet/NAME-subnet": "subnet vnet/NAME-subnet:",
+		"subnet: NAME/default":     "subnet NAME/default:",
+		"resourceGroup: NAME":      "Resource group 'NAME' could not be found",
+	} {
+		for _, n := range []int{2, 20} {
+			cases.Add(fmt.Sprintf("%s, %d entries", fields, n), func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					s := newSpecTest(t)
+					s.writeFleet(numberedEntries(n, fields))
+					each := map[string]int{" more:": 0, " more (": 0}
+					for i := range n {
+						each[strings.ReplaceAll(resource, "NAME", fmt.Sprint("svc-", i))] = 1
+					}
+					progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
+					s.wantTimes(progress, each)
+					s.wantTimes(result, map[string]int{"Error:": n, " more:": 0, " more (": 0})
+					s.wantTimes(s.piped(applyFleet).log, map[string]int{"fleet file entry": n, " more:": 0, " more (": 0})
+					s.equal(n, s.jsonProblems(applyFleet))
+				})
+			})
+		}
+	}
+	cases.Run()
+}
+
+func TestFleetNamesTheEntriesOfEachCause(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.play("> sim AddVirtualNetwork resourceGroup=shop\n> FAR = sim AddVirtualNetwork resourceGroup=far location=japaneast\n")
+		s.writeFleet(numberedEntries(3, "subnet: vnet/typo") + `|   - {endpoint: orders, subnet: $FAR}
+|   - {endpoint: orders, subnet: $FAR, resourceGroup: shop}
+|   - {endpoint: search}
+`)
+		want := map[string]int{
+			`entry 1 ("svc-0") at line 3 and 2 more (svc-1, svc-2): `: 1, missingSubnet: 1,
+			`entry 4 ("orders") at line 6 and 1 more (shop/orders): `: 1, "is in japaneast": 1,
+			"Remedy:": 2,
+		}
+		s.wantTimes(s.screen(applyFleet+" --dry-run"), want)
+
+		// The last entry takes longer than the timeout, and is not a cause.
+		for _, flags := range []string{" --timeout 3m", ""} {
+			progress, result, _ := strings.Cut(s.screen(applyFleet+flags), "ENDPOINT")
+			s.wantTimes(progress, map[string]int{missingSubnet: 1, "is in japaneast": 1, "specify a subnet": 0})
+			s.wantTimes(result, want)
+			s.wantTimes(result, map[string]int{`"search"`: 0})
+		}
+		s.wantTimes(s.piped(applyFleet).log, map[string]int{"is in japaneast": 1, "specify a subnet": 1})
+	})
+}
+
+func TestFleetPlanStatesASharedWarningOnce(t *testing.T) {
+	t.Parallel()
+	const warning = "Azure may deny"
+	for n, label := range map[int]string{1: "warning: ", 2: "Warning for svc-0, svc-1: ", 20: "svc-18, svc-19: "} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSpecTest(t)
+			s.play(readerRole)
+			s.writeFleet(numberedEntries(n, ""))
+			s.wantTimes(s.screen(applyFleet+" --dry-run"), map[string]int{warning: 1, label + warning: 1, "(1 warning)": n})
+			s.wantTimes(s.piped(applyFleet+" --dry-run").out, map[string]int{warning: n})
+		})
+	}
+}
+
+func TestFleetStatesAnUnconfirmedCause(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.writeFleet(numberedEntries(20, "subnet: vnet/typo"))
+		s.wantTimes(s.screen("fleet -f $DIR/fleet.yaml --timeout 5s"), map[string]int{missingSubnet: 1, "and 19 more: ": 1, "Timed out": 1})
+	})
+}
+
+func TestFleetGroupsCausesAroundDeletions(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.writeFleet(numberedEntries(3, ""))
+		s.play("> must fleet -f $DIR/fleet.yaml\n> repeat 2 sim AddLock scope=<$SUB/network/svc-%d>\n")
+
+		s.writeFleet(numberedEntries(2, "") + "|   - {endpoint: a, subnet: vnet/typo}\n|   - {endpoint: b, subnet: vnet/typo}\n")
+		prompt := s.runOn(applyFleet+" --prune", func(m *base.Machine) {
+			m.Log, m.Width, m.LogWidth, m.Interactive = m.Out, screenWidth, screenWidth, true
+		})
+		s.wantTimes(prompt.out, map[string]int{missingSubnet: 1, "and 1 more (b): ": 1, "Canceled.": 1})
+
+		// The third deletion is still running at the timeout.
+		s.writeFleet(numberedEntries(3, ""))
+		s.play("> sim InjectFault kind=refuse cloud=tidbcloud method=DELETE status=503 times=-1\n")
+		_, result, _ := strings.Cut(s.screen(applyFleet+" --delete --yes --timeout 1m"), "ENDPOINT")
+		s.wantTimes(result, map[string]int{"ScopeLocked": 1, "and 1 more (svc-1): ": 1, "Timed out": 1})
+	})
+}

@@ -1,0 +1,53 @@
+package fleetdoc
+
+import (
+	"errors"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+)
+
+// kind decides which problems are reported together. It affects only how they are listed.
+type kind struct {
+	// cause is equal for problems that one action fixes. It keeps subnets and other resources that the
+	// entry only refers to, even if they are named after the entry.
+	cause string
+	// details also keeps trace IDs, and every resource whose name does not start with the entry's name.
+	details string
+}
+
+var (
+	// entryDetails matches what differs between two reports of one mistake: positions, rejected values, and
+	// the ID, host name and IP address of a registration.
+	entryDetails = regexp.MustCompile(`(line|entry|spec) \d+|but is ".*"$|(its registration |privateEndpointConnections/)\S+|\S+ points to \S+`)
+	// requestDetails matches what differs between two responses with one cause.
+	requestDetails = regexp.MustCompile(`(?i)(trace|correlation) ID:? \S+|timestamp: \S+ \S+|returned \d+ times`)
+	// ownResources matches an entry's private endpoint and network interface. A policy's denial has only the name.
+	ownResources = regexp.MustCompile(`(?i)(/resourceGroups/[^/\s]+/providers/Microsoft\.Network)?/(privateEndpoints|networkInterfaces)/[\w.-]+|'[\w.-]+' was disallowed`)
+	// scopes matches the part of a resource ID below the subscription, where one role assignment covers all entries.
+	scopes = regexp.MustCompile(`(?i)/resourceGroups/[^\s']+`)
+)
+
+// kindOf returns the kind of a problem of the named entry.
+func kindOf(err error, name string) kind {
+	text := err.Error()
+	var cause *endpoint.Error
+	for next := err; failure.Malformed(err) && errors.As(next, &cause); next = cause.Err {
+		text = strings.ReplaceAll(text, cause.Resource, "") // the rejected value
+	}
+	details := text
+	if name != "" {
+		details = strings.NewReplacer(`"`+name+`"`, "", "/"+path.Base(name), "").Replace(text)
+		text = strings.ReplaceAll(text, `"`+name+`"`, "")
+	}
+	if errors.Is(err, endpoint.ErrPermission) {
+		text = scopes.ReplaceAllString(text, "")
+	}
+	for _, pattern := range []*regexp.Regexp{ownResources, requestDetails, entryDetails} {
+		text = pattern.ReplaceAllString(text, "")
+	}
+	return kind{cause: text, details: entryDetails.ReplaceAllString(details, "")}
+}

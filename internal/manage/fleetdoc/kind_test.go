@@ -1,0 +1,39 @@
+package fleetdoc
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+)
+
+func TestProblemsOfOneKind(t *testing.T) {
+	const network = "/subscriptions/1/resourceGroups/NAME/providers/Microsoft.Network"
+	for _, test := range []struct {
+		found            string // NAME stands for each entry's name
+		cause            error
+		onScreen, listed int
+	}{
+		{"no access to " + network + "/virtualNetworks/NAME", endpoint.ErrPermission, 1, 1},
+		{"no access to '/subscriptions/1/resourceGroups/rg-NAME'", endpoint.ErrPermission, 1, 2},
+		{"no access to '/subscriptions/id-NAME/resourceGroups/shop'", endpoint.ErrPermission, 2, 2},
+		{"Resource 'NAME.nic.1' was disallowed by policy", endpoint.ErrPermission, 1, 2},
+		{"401 (trace ID NAME)", endpoint.ErrAuthentication, 1, 2},
+		{"401 Trace ID: NAME Correlation ID: NAME Timestamp: 2026-01-01 NAME", endpoint.ErrAuthentication, 1, 2},
+		{network + "/networkInterfaces/NAME-nic is busy", endpoint.ErrTemporary, 1, 1},
+		{network + "/virtualNetworks/vnet/subnets/default is missing", endpoint.ErrNotFound, 2, 2},
+		{"/subnets/NAME is in another region", endpoint.ErrMismatch, 2, 2},
+	} {
+		for forScreen, want := range map[bool]int{true: test.onScreen, false: test.listed} {
+			problems := Problems{ForScreen: forScreen}
+			for _, name := range []string{"orders", "billing"} {
+				own := strings.NewReplacer("NAME", name).Replace
+				problems.Add(Unlisted(name), &endpoint.Error{Op: "create endpoint", Resource: own(network + "/privateEndpoints/NAME"), Found: own(test.found), Err: test.cause})
+			}
+			if got := len(problem.Leaves(problems.Err())); got != want {
+				t.Errorf("ForScreen is %t: got %d problems, want %d:\n%v", forScreen, got, want, problems.Err())
+			}
+		}
+	}
+}
