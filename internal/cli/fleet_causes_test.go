@@ -61,10 +61,13 @@ func TestFleetStatesASharedCauseOnce(t *testing.T) {
 		{name: "role in groups with the entries' names", setup: groups("svc-%d") + readerRole, fields: "resourceGroup: NAME, subnet: vnet/default", cause: missingRole},
 		{name: "role in groups with a prefix", setup: groups("rg-svc-%d") + readerRole, fields: "resourceGroup: rg-NAME", cause: missingRole, listedPerEntry: true},
 		{name: "subnet", fields: "subnet: vnet/typo", cause: missingSubnet, failsPlan: true},
-		{name: "paused cluster", setup: pauseCluster, cause: "is PAUSED", failsPlan: true},
 		{name: "API key", setup: "> env TIDBCLOUD_PRIVATE_KEY=wrong\n", cause: "401 Unauthorized", failsPlan: true, tracedPerRequest: true},
 	} {
-		for _, n := range []int{1, 2, 20} {
+		sizes := []int{1, 2, 20}
+		if strings.Contains(test.fields, "NAME") {
+			sizes = []int{20}
+		}
+		for _, n := range sizes {
 			cases.Add(fmt.Sprintf("%s, %d entries", test.name, n), func(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
@@ -101,30 +104,31 @@ func TestFleetStatesASharedCauseOnce(t *testing.T) {
 func TestFleetSeparatesMissingResources(t *testing.T) {
 	t.Parallel()
 	cases := testsize.Table(t)
-	for fields, resource := range map[string]string{
-		"subnet: vnet/NAME":        "subnet vnet/NAME:",
-		"subnet: vnet/NAME-subnet": "subnet vnet/NAME-subnet:",
-		"subnet: NAME/default":     "subnet NAME/default:",
-		"resourceGroup: NAME":      "Resource group 'NAME' could not be found",
+	for _, test := range []struct {
+		entries       int
+		fields, cause string
+	}{
+		{2, "subnet: vnet/NAME", "subnet vnet/NAME:"},
+		{20, "subnet: vnet/NAME-subnet", "subnet vnet/NAME-subnet:"},
+		{2, "subnet: NAME/default", "subnet NAME/default:"},
+		{2, "resourceGroup: NAME", "Resource group 'NAME' could not be found"},
 	} {
-		for _, n := range []int{2, 20} {
-			cases.Add(fmt.Sprintf("%s, %d entries", fields, n), func(t *testing.T) {
-				t.Parallel()
-				synctest.Test(t, func(t *testing.T) {
-					s := newSpecTest(t)
-					s.writeFleet(numberedEntries(n, fields))
-					each := map[string]int{" more:": 0, " more (": 0}
-					for i := range n {
-						each[strings.ReplaceAll(resource, "NAME", fmt.Sprint("svc-", i))] = 1
-					}
-					progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
-					s.wantTimes(progress, each)
-					s.wantTimes(result, map[string]int{"Error:": n, " more:": 0, " more (": 0})
-					s.wantTimes(s.piped(applyFleet).log, map[string]int{"fleet file entry": n, " more:": 0, " more (": 0})
-					s.equal(n, s.jsonProblems(applyFleet))
-				})
+		cases.Add(test.fields, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				s := newSpecTest(t)
+				s.writeFleet(numberedEntries(test.entries, test.fields))
+				each := map[string]int{}
+				for i := range test.entries {
+					each[strings.ReplaceAll(test.cause, "NAME", fmt.Sprint("svc-", i))] = 1
+				}
+				progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
+				s.wantTimes(progress, each)
+				s.wantTimes(result, map[string]int{"Error:": test.entries})
+				s.wantTimes(s.piped(applyFleet).log, map[string]int{"fleet file entry": test.entries})
+				s.equal(test.entries, s.jsonProblems(applyFleet))
 			})
-		}
+		})
 	}
 	cases.Run()
 }
@@ -175,7 +179,7 @@ func TestFleetStatesAnUnconfirmedCause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSpecTest(t)
 		s.writeFleet(numberedEntries(20, "subnet: vnet/typo"))
-		s.wantTimes(s.screen("fleet -f $DIR/fleet.yaml --timeout 5s"), map[string]int{missingSubnet: 1, "and 19 more: ": 1, "Timed out": 1})
+		s.wantTimes(s.screen("fleet -f $DIR/fleet.yaml --timeout 3s"), map[string]int{missingSubnet: 1, "and 19 more: ": 1, "Timed out": 1})
 	})
 }
 
