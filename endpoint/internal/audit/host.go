@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
@@ -43,33 +44,47 @@ const (
 	endpointsUnknown              // a list failed
 )
 
+// hostTargets contains the private endpoints through which a host name may reach a cluster. It is indexed by IP
+// address, because in overlapping networks most endpoints and most findings have the same one.
+type hostTargets struct {
+	byAddress map[string][]*candidate // ordered by resource ID
+	unread    *candidate              // the first endpoint that could have any IP address, or nil
+	complete  bool                    // no list has failed
+}
+
+// targets returns the endpoints that may reach a cluster, according to the reads so far.
+func (a addresses) targets() hostTargets {
+	t := hostTargets{byAddress: map[string][]*candidate{}, complete: a.complete}
+	for _, key := range slices.Sorted(maps.Keys(a.endpoints)) {
+		c := a.endpoints[key]
+		if !a.mayReachCluster(c) {
+			continue
+		}
+		for _, address := range c.shownAddresses() {
+			t.byAddress[address] = append(t.byAddress[address], c)
+		}
+		if t.unread == nil && c.addressUnknown() {
+			t.unread = c
+		}
+	}
+	return t
+}
+
 // useOf decides whether a registration's host name may be in use. It may be if its IP address belongs to a live
 // endpoint of any cluster, or if that could not be determined. The host name resolves to the same address in every
 // virtual network. The audit and the last check before a deletion both ask this function.
-func (a addresses) useOf(registration model.Connection) hostUse {
-	address := registration.PrivateIPAddress
-	switch {
+func (t hostTargets) useOf(registration model.Connection) hostUse {
+	switch users := t.byAddress[registration.PrivateIPAddress]; {
 	case registration.Host == "":
 		return hostUse{}
-	case address == "":
+	case registration.PrivateIPAddress == "":
 		return hostUse{reason: hostWithoutAddress}
-	}
-	var users, unread []string
-	for key, c := range a.endpoints {
-		switch {
-		case c.has(address) && a.mayReachCluster(c):
-			users = append(users, key)
-		case c.addressUnknown() && a.mayReachCluster(c):
-			unread = append(unread, key)
-		}
-	}
-	switch {
 	case len(users) > 0:
-		return hostUse{hostReachesCluster, a.describeUsers(users, registration.NodeGroup.Cluster)}
-	case !a.complete:
+		return hostUse{hostReachesCluster, describeUsers(users, registration.NodeGroup.Cluster)}
+	case !t.complete:
 		return hostUse{reason: endpointsUnknown}
-	case len(unread) > 0:
-		return hostUse{addressUnknown, a.endpoints[slices.Min(unread)].azure.ID.Name}
+	case t.unread != nil:
+		return hostUse{addressUnknown, t.unread.azure.ID.Name}
 	}
 	return hostUse{}
 }
@@ -77,17 +92,16 @@ func (a addresses) useOf(registration model.Connection) hostUse {
 // describeUsers names one of the endpoints that have an IP address, with the virtual network from which a host
 // name reaches it, and counts the others. It prefers an endpoint of the host name's own cluster, because an
 // application most likely depends on that one.
-func (a addresses) describeUsers(keys []string, cluster string) string {
-	slices.Sort(keys)
-	own := slices.IndexFunc(keys, func(key string) bool {
-		return slices.ContainsFunc(a.endpoints[key].listed, func(l model.Connection) bool { return l.NodeGroup.Cluster == cluster })
+func describeUsers(users []*candidate, cluster string) string {
+	own := slices.IndexFunc(users, func(c *candidate) bool {
+		return slices.ContainsFunc(c.listed, func(l model.Connection) bool { return l.NodeGroup.Cluster == cluster })
 	})
-	first := a.endpoints[keys[max(own, 0)]].azure
+	first := users[max(own, 0)].azure
 	text := first.ID.Name
 	if network := first.SubnetID.VirtualNetworkName; network != "" {
 		text += " in the virtual network " + network
 	}
-	if others := len(keys) - 1; others > 0 {
+	if others := len(users) - 1; others > 0 {
 		text += " (and of " + strconv.Itoa(others) + " more)"
 	}
 	return text
@@ -131,9 +145,14 @@ func (a addresses) mayBeCluster(target string) bool {
 	return !identified
 }
 
-// has reports whether either cloud shows the endpoint with an IP address.
-func (c *candidate) has(address string) bool {
-	return c.azure.PrivateIPAddress == address || slices.ContainsFunc(c.listed, func(l model.Connection) bool { return l.PrivateIPAddress == address })
+// shownAddresses returns each IP address that either cloud shows for the endpoint, once.
+func (c *candidate) shownAddresses() []string {
+	shown := []string{c.azure.PrivateIPAddress}
+	for _, l := range c.listed {
+		shown = append(shown, l.PrivateIPAddress)
+	}
+	slices.Sort(shown)
+	return slices.Compact(shown)
 }
 
 // addressUnknown reports whether the endpoint could have any IP address. A failed creation may never get one.

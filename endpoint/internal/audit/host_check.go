@@ -12,18 +12,22 @@ import (
 )
 
 // surveyHosts returns what the host names of the marked registrations may point to.
-func (a *auditing) surveyHosts(ctx context.Context) addresses {
-	s := a.surveySoFar()
-	if slices.ContainsFunc(a.findings, func(f Finding) bool { return s.useOfMarked(f) != hostUse{} }) {
-		_ = s.read(ctx, a.scope.SubscriptionIDs, &a.rereads) // a failure leaves the survey incomplete, which the advice reports
+func (a *auditing) surveyHosts(ctx context.Context) hostTargets {
+	if !slices.ContainsFunc(a.findings, Finding.marksHost) {
+		return hostTargets{}
 	}
-	return s.addresses
+	s := a.surveySoFar()
+	_ = s.read(ctx, a.scope.SubscriptionIDs, &a.rereads) // a failure leaves the survey incomplete, which the advice reports
+	return s.targets()
 }
 
 // spareHosts withdraws the mark on each registration whose host name may be in use.
-func (a *auditing) spareHosts(known addresses) {
+func (a *auditing) spareHosts(known hostTargets) {
 	for i, f := range a.findings {
-		if use := known.useOfMarked(f); use != (hostUse{}) {
+		if !f.marksHost() {
+			continue
+		}
+		if use := known.useOf(f.Connection); use != (hostUse{}) {
 			f = f.Spared(use.describe())
 			f.Advice = hostAdvice(f, use)
 			a.findings[i] = f
@@ -31,12 +35,9 @@ func (a *auditing) spareHosts(known addresses) {
 	}
 }
 
-// useOfMarked is useOf for the registration that a finding marks as safe to delete, if there is one.
-func (a addresses) useOfMarked(f Finding) hostUse {
-	if !f.Marks(failure.OriginTiDBCloud) {
-		return hostUse{}
-	}
-	return a.useOf(f.Connection)
+// marksHost reports whether a finding marks a registration that has a host name as safe to delete.
+func (f Finding) marksHost() bool {
+	return f.Connection.Host != "" && f.Marks(failure.OriginTiDBCloud)
 }
 
 // Spared returns a finding that keeps its registration, whose host name may be in use. A dead private
@@ -110,14 +111,14 @@ func NewHostCheck(c *remote.Client, findings []Finding) *HostCheck {
 // Use describes how a finding's host name may be in use, or returns "" if it is not. It returns an error if a
 // failed request leaves that open.
 func (h *HostCheck) Use(ctx context.Context, f Finding) (string, error) {
-	if f.Connection.Host == "" || !f.Marks(failure.OriginTiDBCloud) {
+	if !f.marksHost() {
 		return "", nil
 	}
 	period := int(time.Since(h.started) / maxVerdictAge(h.client))
-	known, err := remote.Cached(&h.surveys, period, func() (addresses, error) {
+	known, err := remote.Cached(&h.surveys, period, func() (hostTargets, error) {
 		s := newSurvey(h.client, h.findings)
 		err := s.read(ctx, h.subscriptions, &h.services)
-		return s.addresses, err
+		return s.targets(), err
 	})
 	switch use := known.useOf(f.Connection); use.reason {
 	case hostUnused:

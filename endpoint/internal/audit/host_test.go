@@ -85,7 +85,7 @@ func TestHostUse(t *testing.T) {
 		if test.edit != nil {
 			test.edit(&a, &leftover)
 		}
-		if got := a.useOf(leftover); got != test.want {
+		if got := a.targets().useOf(leftover); got != test.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, test.want)
 		}
 	}

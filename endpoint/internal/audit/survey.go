@@ -16,7 +16,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// survey collects the facts that [addresses.useOf] needs. It keeps what every read has shown, because any one
+// survey collects the facts that [hostTargets.useOf] needs. It keeps what every read has shown, because any one
 // response may be wrong or incomplete.
 type survey struct {
 	addresses
