@@ -85,15 +85,25 @@ func Workflow(ctx workflow.Context, input Input) error {
 			return err
 		}
 		if e.long(ctx) {
-			if err := workflow.Await(ctx, func() bool { return workflow.AllHandlersFinished(ctx) }); err != nil {
-				return err
-			}
-			return workflow.NewContinueAsNewError(ctx, WorkflowName, Input{Config: e.wanted, State: &e.State})
+			return e.continueAsNew(ctx)
 		}
 		if err := e.step(ctx); err != nil {
 			return err
 		}
 	}
+}
+
+// continueAsNew returns the error that hands the state to the next run, unless the workflow is canceled.
+func (e *entity) continueAsNew(ctx workflow.Context) error {
+	if err := workflow.Await(ctx, func() bool { return workflow.AllHandlersFinished(ctx) }); err != nil {
+		return err
+	}
+	// Await ignores a cancellation if its condition already holds, and the next run would not inherit it.
+	// A history without this version continued as new regardless.
+	if ctx.Err() != nil && workflow.GetVersion(ctx, "canceled at the end", workflow.DefaultVersion, 1) == 1 {
+		return ctx.Err()
+	}
+	return workflow.NewContinueAsNewError(ctx, WorkflowName, Input{Config: e.wanted, State: &e.State})
 }
 
 // entity is the state of a run of the workflow.
