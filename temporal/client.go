@@ -35,7 +35,8 @@ type ClientOptions struct {
 	// Config is that of the fleets that the client starts, and changes that of others at the
 	// next Set, as far as it is not zero. Its Key is not used.
 	Config Config
-	// DataConverter decodes the history of a closed workflow. Set it if the Temporal client has
+	// DataConverter decodes the history of a closed workflow, and the error messages of workers
+	// whose failure converter has EncodeCommonAttributes. Set it if the Temporal client has
 	// a custom data converter or a payload codec. Nil means the default converter. If the history
 	// cannot be decoded, the client asks a worker for the state, which fails for a workflow that
 	// was terminated while its workflow tasks were failing.
@@ -62,6 +63,10 @@ func WorkflowID(key string) string { return "tidbprivatelink-fleet-" + key }
 // are connected. If anything is wrong with them, the error names all problems, and
 // no spec is applied. One call is limited to 2 MB, or about 4,000 specs, and a fleet to 2 MB
 // compressed. Set rejects a call that exceeds either limit.
+//
+// Pass at most 400 specs per call, or fewer if they have long tags: about 200 KB as JSON. Up to
+// ten calls can wait for a worker, even after they have timed out, and Temporal terminates the
+// workflow if the waiting calls exceed 4 MB together. Set cannot detect that in advance.
 //
 // If the workflow of the key is closed, for example terminated, Set starts a new run on the
 // client's task queue. The run has the endpoints, pending changes, pause state and Config of the
@@ -235,7 +240,7 @@ func (c *Client) addRetries(ctx context.Context, key string, status *Status) {
 	for _, pending := range described.RawResponse.GetPendingActivities() {
 		if failure := pending.GetLastFailure(); failure != nil {
 			status.Retries = int(pending.GetAttempt()) - 1
-			status.Message = fmt.Sprintf("the step failed and is being retried (attempt %d): %s", pending.GetAttempt(), failure.GetMessage())
+			status.Message = fmt.Sprintf("the step failed and is being retried (attempt %d): %s", pending.GetAttempt(), c.messageOf(failure))
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (c *Client) explain(ctx context.Context, key string, err error) error {
 	case timedOut(err):
 		return c.explainTimeout(ctx, key, err)
 	}
-	return fromRejection(err)
+	return fromRejection(c.decoded(err))
 }
 
 // explainTimeout finds out whether workers are missing, poll another task queue, fail or are slow.

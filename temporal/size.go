@@ -11,6 +11,10 @@ import (
 const (
 	// maxPayload is the size limit of an input or a result in Temporal, in bytes (documented).
 	maxPayload = 2 << 20
+	// safeArgument is the size up to which calls can wait for a worker together. Temporal lets ten Updates
+	// wait, and terminates the workflow if the worker's response exceeds 4 MB (documented). That response
+	// contains their arguments, and can contain the input of a step.
+	safeArgument = (4<<20 - maxPayload) / 10
 	// spare is reserved for the fields of a step's input other than the fleet and the changes.
 	spare = 64 << 10
 	// stateSize is the allowance for a member's state in the compressed fleet, in bytes. An idle
@@ -27,7 +31,7 @@ func checkArgument[T any](op, what string, all []T) error {
 		return err
 	}
 	return tooLarge(op, fmt.Sprintf("%d %s need %s", len(all), what, megabytes(len(data))),
-		fmt.Sprintf("pass at most %d per call", max(1, len(all)*(maxPayload-spare)/len(data)*9/10)))
+		fmt.Sprintf("pass at most %d per call", max(1, int64(len(all))*safeArgument/int64(len(data)))))
 }
 
 // checkSize returns an error if the specs would make the input of the next step too large. That

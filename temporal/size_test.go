@@ -113,3 +113,26 @@ func TestFullFleetAcceptsOnlyTheIDsThatFit(t *testing.T) {
 		t.Errorf("%d batches were accepted, and the input has %d bytes, %v", batches, len(data), err)
 	}
 }
+
+// Ten waiting calls of the advised size fit into one message, together with the largest input of a step.
+func TestAdvisedBatchesCanWaitTogether(t *testing.T) {
+	t.Parallel()
+	advised := func(specs []endpoint.Spec) []endpoint.Spec {
+		var failure *endpoint.Error
+		if err := NewClient(nil, "fleets", nil).Set(t.Context(), "production", specs...); !errors.As(err, &failure) {
+			t.Fatalf("Set returned %v, want a rejection", err)
+		}
+		var n int
+		if _, err := fmt.Sscanf(failure.Remedy, "pass at most %d per call", &n); err != nil {
+			t.Fatalf("the remedy %q has no batch size: %v", failure.Remedy, err)
+		}
+		return specs[:n]
+	}
+	for name, batch := range map[string][]endpoint.Spec{
+		"the manual's batch": many(400), "the error's batch": advised(many(5000)), "long tags": advised(tagged(0, 2000)),
+	} {
+		if data, err := json.Marshal(batch); err != nil || 10*len(data)+maxPayload > 4<<20 {
+			t.Errorf("%s: %d specs have %d bytes, %v", name, len(batch), len(data), err)
+		}
+	}
+}

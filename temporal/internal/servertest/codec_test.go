@@ -3,7 +3,9 @@ package servertest
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	commonpb "go.temporal.io/api/common/v1"
 	"go.temporal.io/sdk/client"
 	"go.temporal.io/sdk/converter"
+	sdk "go.temporal.io/sdk/temporal"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
@@ -90,5 +93,46 @@ func TestRestartWithALargePayloadCodecKeepsTheFleet(t *testing.T) {
 		w.terminate(ctx, key)
 		w.must(w.fleets.Set(ctx, key))
 		w.has(ctx, key, "tidb-0")
+	}
+}
+
+// The workers encode the messages of their failures. The client shows them if its Temporal client has the
+// workers' failure converter or if it has their data converter. Otherwise, the status names the option.
+func TestEncodedFailures(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	data := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), converter.NewZlibCodec(converter.ZlibCodecOptions{AlwaysEncode: true}))
+	encoding := sdk.NewDefaultFailureConverter(sdk.DefaultFailureConverterOptions{DataConverter: data, EncodeCommonAttributes: true})
+	connect := func(failures converter.FailureConverter) client.Client {
+		connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: data, FailureConverter: failures})
+		w.must(err)
+		t.Cleanup(connection.Close)
+		return connection
+	}
+	w.resolving(connect(encoding), func(context.Context, string) (*endpoint.Client, error) { return nil, errors.New("the vault is sealed") })
+	spec := w.specs(1, 1)[0]
+	invalid := spec
+	invalid.PrivateIPAddress = "no address"
+
+	const cause = "resolve the credentials of default: the vault is sealed"
+	for name, test := range map[string]struct {
+		failures converter.FailureConverter
+		data     converter.DataConverter
+		want     string
+	}{
+		"both converters":            {encoding, data, cause},
+		"only the data converter":    {nil, data, cause},
+		"only the failure converter": {encoding, nil, "Encoded failure; to read it, set ClientOptions.DataConverter to the workers' data converter"},
+	} {
+		w.fleets = temporal.NewClient(connect(test.failures), queue, &temporal.ClientOptions{DataConverter: test.data})
+		w.must(w.fleets.Set(ctx, key, spec))
+		if _, got, _ := strings.Cut(w.until(ctx, retrying).Message, "): "); got != test.want {
+			t.Errorf("%s: the status reports %q, want %q", name, got, test.want)
+		}
+		if err := w.fleets.Set(ctx, key, invalid); !errors.Is(err, endpoint.ErrInvalidArgument) || !strings.Contains(err.Error(), `"no address"`) {
+			t.Errorf("%s: Set returned %v, want ErrInvalidArgument with the invalid address", name, err)
+		}
 	}
 }
