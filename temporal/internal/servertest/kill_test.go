@@ -54,12 +54,8 @@ func TestWorkersAreKilled(t *testing.T) {
 	status := w.until(ctx, ready(endpoints))
 	w.before(nil)
 	w.check(endpoints)
-	most, total, routes := w.count()
-	t.Logf("%d endpoints on %d clusters in %d steps, %d of %d activities killed: %d requests to TiDB Cloud, at most %d in a simulated minute: %v",
-		endpoints, clusters, status.Steps, h.kills, len(h.seen), total, most, routes)
-	if limit := endpoints*5/4 + 100; total > limit || most > 100 {
-		t.Errorf("%d requests, at most %d in a minute; want %d and 100", total, most, limit)
-	}
+	t.Logf("%d steps, %d of %d activities killed", status.Steps, h.kills, len(h.seen))
+	w.checkRequests(ctx, status)
 	// 10,000 endpoints must fit into a payload of 2 MB.
 	if largest := w.largest(ctx); largest > 10_000+200*endpoints {
 		t.Errorf("an event of an activity has %d bytes", largest)
@@ -149,10 +145,5 @@ func TestServerRestarts(t *testing.T) {
 	w.server = startServer(t, w.file, w.server.address)
 	status := w.until(ctx, ready(endpoints))
 	w.check(endpoints)
-	most, total, routes := w.count()
-	t.Logf("%d endpoints on %d clusters in %d steps: %d requests to TiDB Cloud, at most %d in a simulated minute: %v",
-		endpoints, clusters, status.Steps, total, most, routes)
-	if limit := endpoints*5/4 + 100; total > limit || most > 100 {
-		t.Errorf("%d requests, at most %d in a minute; want %d and 100", total, most, limit)
-	}
+	w.checkRequests(ctx, status)
 }
