@@ -96,7 +96,7 @@
 //
 // # Stale reads and transient errors
 //
-// The client trusts a read that finds a resource, but confirms a read that does not.
+// The client confirms a read that shows a resource as missing or broken.
 // It replaces an endpoint, or treats it as gone without having deleted it, only after six reads that
 // span [ClientOptions].ConfirmAfter agree. During this time the action is [ActionConfirm].
 //
