@@ -1,11 +1,13 @@
 package fleetdoc
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 func TestProblemsOfOneKind(t *testing.T) {
@@ -29,11 +31,21 @@ func TestProblemsOfOneKind(t *testing.T) {
 			problems := Problems{ForScreen: forScreen}
 			for _, name := range []string{"orders", "billing"} {
 				own := strings.NewReplacer("NAME", name).Replace
-				problems.Add(Unlisted(name), &endpoint.Error{Op: "create endpoint", Resource: own(network + "/privateEndpoints/NAME"), Found: own(test.found), Err: test.cause})
+				problems.Add(Unlisted(privatelink.PrivateEndpointID{Name: name}), &endpoint.Error{Op: "create endpoint", Resource: own(network + "/privateEndpoints/NAME"), Found: own(test.found), Err: test.cause})
 			}
 			if got := len(problem.Leaves(problems.Err())); got != want {
 				t.Errorf("ForScreen is %t: got %d problems, want %d:\n%v", forScreen, got, want, problems.Err())
 			}
 		}
+	}
+}
+
+func TestEndpointsWithOneNameCountSeparately(t *testing.T) {
+	var problems Problems
+	for _, group := range []string{"a", "b", "c"} {
+		problems.Add(Unlisted(privatelink.PrivateEndpointID{SubscriptionID: "s", ResourceGroupName: group, Name: "orders"}), errors.New("locked"))
+	}
+	if got, want := problems.Err().Error(), `endpoint "orders" and 2 more: locked`; got != want {
+		t.Errorf("error = %q, want %q", got, want)
 	}
 }

@@ -23,7 +23,7 @@ func Export(listed []endpoint.Listed) (specs []endpoint.Spec, omitted []privatel
 		case connected(l):
 			specs = append(specs, l.Endpoint.FullSpec())
 		case l.Err != nil && l.Endpoint.Status() == endpoint.StatusActive:
-			problems.Add(fleetdoc.Unlisted(id.Name), l.Err)
+			problems.Add(fleetdoc.Unlisted(id), l.Err)
 		default:
 			omitted = append(omitted, id)
 		}
