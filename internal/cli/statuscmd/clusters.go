@@ -64,7 +64,7 @@ in the default project first, and then in the other projects that your API key c
 			all, err := list(ctx)
 			var denied *failure.Error
 			if defaultProject && errors.Is(err, failure.ErrPermission) && errors.As(err, &denied) {
-				failure.Advise(denied, "the API key may not have a role in the default project. To list the clusters of every project that it can see, add --all-projects")
+				denied.Remedy = "the API key may not have a role in the default project. To list the clusters of every project that it can see, add --all-projects"
 			}
 			if err != nil {
 				return nil, err
