@@ -125,7 +125,9 @@ func TestFleetSeparatesMissingResources(t *testing.T) {
 				progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
 				s.wantTimes(progress, each)
 				s.wantTimes(result, map[string]int{"Error:": test.entries})
-				s.wantTimes(s.piped(applyFleet).log, map[string]int{"fleet file entry": test.entries})
+				log := s.piped(applyFleet).log
+				s.wantTimes(log, each)
+				s.wantTimes(log, map[string]int{"fleet file entry": test.entries})
 				s.equal(test.entries, s.jsonProblems(applyFleet))
 			})
 		})
@@ -163,7 +165,7 @@ func TestFleetNamesTheEntriesOfEachCause(t *testing.T) {
 func TestFleetPlanStatesASharedWarningOnce(t *testing.T) {
 	t.Parallel()
 	const warning = "Azure may deny"
-	for n, label := range map[int]string{1: "warning: ", 2: "Warning for svc-0, svc-1: ", 20: "svc-18, svc-19: "} {
+	for n, label := range map[int]string{1: "warning: ", 2: "Warning for the 2 endpoints above: ", 20: "Warning for the 20 endpoints above: "} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSpecTest(t)
 			s.play(readerRole)
@@ -172,6 +174,16 @@ func TestFleetPlanStatesASharedWarningOnce(t *testing.T) {
 			s.wantTimes(s.piped(applyFleet+" --dry-run").out, map[string]int{warning: n})
 		})
 	}
+}
+
+func TestFleetPlanNamesTheEntriesOfAWarningAsTheTableDoes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.play("> sim AddVirtualNetwork resourceGroup=shop\n" + readerRole)
+		s.writeFleet(numberedEntries(2, "") + numberedEntries(1, "resourceGroup: shop, subnet: vnet/typo"))
+		s.wantTimes(s.screen(applyFleet+" --dry-run"), map[string]int{"Azure may deny": 1, "Warning for network/svc-0, svc-1: ": 1})
+	})
 }
 
 func TestFleetStatesAnUnconfirmedCause(t *testing.T) {

@@ -81,9 +81,14 @@ func (c *command) groupWarnings(items []fleetrun.Item) (_ []fleetrun.Item, lines
 	shared := func(warning string) bool { return len(names[warning]) > 1 }
 	var text strings.Builder
 	for _, warning := range warnings {
-		if shared(warning) {
-			text.WriteString(failure.Plain("Warning for "+strings.Join(names[warning], ", ")+": "+warning) + "\n")
+		if !shared(warning) {
+			continue
 		}
+		subject := strings.Join(names[warning], ", ")
+		if len(names[warning]) == len(items) {
+			subject = fmt.Sprintf("the %d endpoints above", len(items))
+		}
+		text.WriteString(failure.Plain("Warning for "+subject+": "+warning) + "\n")
 	}
 	rest := slices.Clone(items)
 	for i, item := range rest {
