@@ -21,11 +21,38 @@ import (
 // is longer than the ordinary wait for TiDB Cloud's rate limit, which resets every minute.
 const preconditionLifetime = 90 * time.Second
 
-func (r *Run) beginUnregister(ctx context.Context) error {
+// deletionTarget contains the IDs that stale reads can still show as ready after a deletion.
+type deletionTarget struct {
+	registration     string
+	networkInterface string
+	removeMark       func()
+}
+
+func (r *Run) deletionTarget(action model.Action) *deletionTarget {
+	e := r.endpoint.Snapshot()
+	if action == model.ActionUnregister && r.Situation().Defect() == model.DefectOutdated {
+		return &deletionTarget{registration: e.Connection.ID} // the interface belongs to a successor, which stays
+	}
+	return &deletionTarget{registration: e.Connection.ID, networkInterface: e.NetworkInterfaceID}
+}
+
+// mark makes all calls of the client distrust the target until unmark is called. Record the deletion in the
+// run's state first, or the run takes its own mark for an earlier deletion and waits for a confirmation.
+func (t *deletionTarget) mark(client *Client) {
+	t.removeMark = client.Seen.MarkDeleting(t.registration, t.networkInterface)
+}
+
+func (t *deletionTarget) unmark() {
+	if t.removeMark != nil {
+		t.removeMark()
+	}
+}
+
+func (r *Run) beginUnregister(ctx context.Context, target *deletionTarget) error {
 	connection, group := r.endpoint.Snapshot().Connection, r.service.Group
 	r.report(remote.StepDelete, r.endpoint.ID.String(), "unregistering", "")
 	r.state.BeginUnregister(r.Situation())
-	defer r.client.Seen.MarkDeleting(connection.ID)()
+	target.mark(r.client)
 	send := ctx
 	switch {
 	case r.goal.Rejects(): // a retry without another validation could delete an accepted registration
@@ -79,7 +106,7 @@ func (r *Run) rereadRegistration(ctx context.Context) error {
 
 // beginDelete sends the deletion once. A retry without a read could delete an endpoint that somebody
 // has created since, so the run reads before it retries.
-func (r *Run) beginDelete(ctx context.Context) error {
+func (r *Run) beginDelete(ctx context.Context, target *deletionTarget) error {
 	now := r.endpoint.Snapshot()
 	if r.state.Paired.Registration != now.Connection.ID {
 		r.pair(model.Pair(now))
@@ -88,7 +115,7 @@ func (r *Run) beginDelete(ctx context.Context) error {
 	r.report(remote.StepDelete, r.endpoint.ID.String(), remote.EventDeleting, "")
 	trusted := r.goal.TrustsOperation(r.Situation())
 	r.state.BeginDelete(r.Situation())
-	defer r.client.Seen.MarkDeleting(now.Connection.ID, now.NetworkInterfaceID)()
+	target.mark(r.client)
 	poller, err := r.client.azure.BeginDeletePrivateEndpoint(ctx, r.endpoint.ID, nil)
 	missing := r.response != nil && r.response.StatusCode == http.StatusNoContent
 	r.noteDeletion(model.ActionDeleteEndpoint, azureOutcome(missing, err))
