@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -19,7 +20,7 @@ func TestAcceptReportsAPausedCluster(t *testing.T) {
 	for failFast, duration := range map[bool]time.Duration{true: 5 * time.Second, false: 2 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			options := endpointtest.Options{EndpointState: simulator.EndpointStateDiscovered, EndpointOptions: endpoint.ClientOptions{FailFast: failFast}}
-			a := approver{endpointtest.ForTest(t, &options), t}
+			a := approver{fixture.ForTest(t, &options), t}
 			handles := []*endpoint.Endpoint{a.open(a.Client), a.open(a.ClientWithoutAzure)}
 			_, err := a.TiDB.BeginPauseCluster(t.Context(), a.Spec.NodeGroup.Cluster, nil)
 			a.check(err)
@@ -36,7 +37,7 @@ func TestAcceptReportsAPausedCluster(t *testing.T) {
 func TestAcceptInAnotherRegionIsAMismatch(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		a := approver{endpointtest.ForTest(t, &endpointtest.Options{VirtualNetwork: simulator.VirtualNetwork{Location: "westus2"}}), t}
+		a := approver{fixture.ForTest(t, &endpointtest.Options{VirtualNetwork: simulator.VirtualNetwork{Location: "westus2"}}), t}
 		parameters := privatelink.PrivateEndpointParameters{Location: "westus2", SubnetID: a.Spec.SubnetID, Service: a.ServiceID}
 		_, err := a.Azure.BeginCreatePrivateEndpoint(t.Context(), a.Spec.ID(), parameters, nil)
 		a.check(err)

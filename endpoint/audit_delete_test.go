@@ -15,7 +15,7 @@ import (
 func TestFailedDeletionKeepsItsCodeInJSON(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateGone})
+		clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateGone})
 		scope := endpoint.AuditScope{SubscriptionIDs: []string{clouds.Spec.SubnetID.SubscriptionID}, ClusterIDs: []string{clouds.Spec.NodeGroup.Cluster}}
 		audit, err := clouds.Client.Audit(t.Context(), scope, nil)
 		fixture.Check(t, err)

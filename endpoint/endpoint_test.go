@@ -11,12 +11,13 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 func TestFromSnapshotBehavesLikeTheOriginal(t *testing.T) {
 	t.Parallel()
-	clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+	clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
 	got, err := clouds.Client.Get(t.Context(), clouds.Spec, nil)
 	noError(t, err)
 	results := func(ep *endpoint.Endpoint) []any {
@@ -78,7 +79,7 @@ func TestWithProgressReceivesTheEventsOfItsCalls(t *testing.T) {
 		into := func(events *[]endpoint.Event) func(endpoint.Event) {
 			return func(e endpoint.Event) { *events = append(*events, e) }
 		}
-		clouds := endpointtest.ForTest(t, &endpointtest.Options{
+		clouds := fixture.ForTest(t, &endpointtest.Options{
 			Cluster: simulator.Cluster{JustCreated: true}, EndpointOptions: endpoint.ClientOptions{Progress: into(&ofClient)},
 		})
 		ctx := endpoint.WithProgress(endpoint.WithProgress(t.Context(), into(&outer)), nil)
@@ -117,7 +118,7 @@ func TestDisconnectReportsWhatItDeleted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: test.state})
+				clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: test.state})
 				if test.fault.Method = "DELETE"; test.fault.Kind != "" {
 					noError(t, clouds.Simulator.InjectFault(test.fault))
 				}

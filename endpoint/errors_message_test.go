@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -31,7 +32,7 @@ func TestParseSpecListsItsProblems(t *testing.T) {
 func TestErrorDoesNotRepeatPathOrCode(t *testing.T) {
 	t.Parallel()
 	for _, format := range []simulator.ErrorFormat{simulator.ErrorFormatDetails, simulator.ErrorFormatMessage} {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := fixture.ForTest(t, nil)
 		if err := clouds.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{ErrorFormat: format}); err != nil {
 			t.Fatal(err)
 		}
@@ -60,7 +61,7 @@ func TestUnregisteredProvider(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				clouds := endpointtest.ForTest(t, nil)
+				clouds := fixture.ForTest(t, nil)
 				for _, fault := range test.faults {
 					if err := clouds.Simulator.InjectFault(fault); err != nil {
 						t.Fatal(err)
@@ -78,7 +79,7 @@ func TestUnregisteredProvider(t *testing.T) {
 func TestRetryingHelpsAfterATransientOperationFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := fixture.ForTest(t, nil)
 		if err := clouds.Simulator.FailNextOperation(clouds.Spec.ID().String(), "internal error"); err != nil {
 			t.Fatal(err)
 		}
@@ -102,7 +103,7 @@ func (untrustedServer) Do(*http.Request) (*http.Response, error) {
 func TestUntrustedCertificateHasARemedy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := fixture.ForTest(t, nil)
 		options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: untrustedServer{}}}
 		client, err := endpoint.NewClientWithCredentials(clouds.AzureCredential, clouds.TiDBCredential, options)
 		if err != nil {
@@ -127,7 +128,7 @@ func TestDisconnectHasNoErrorSpanForAnyNotFoundStatus(t *testing.T) {
 					}})
 				}, nil)
 			}, nil)
-			clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive, ClientOptions: azcore.ClientOptions{TracingProvider: provider}})
+			clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive, ClientOptions: azcore.ClientOptions{TracingProvider: provider}})
 			if err := clouds.Simulator.SetTiDBCloudBehavior(simulator.TiDBCloudBehavior{NotFoundStatus: status}); err != nil {
 				t.Fatal(err)
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -29,7 +30,7 @@ type approver struct {
 func asApprover(t *testing.T, state simulator.EndpointState, test func(approver)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		test(approver{endpointtest.ForTest(t, &endpointtest.Options{EndpointState: state, Simulator: simulator.Options{Record: true}}), t})
+		test(approver{fixture.ForTest(t, &endpointtest.Options{EndpointState: state, Simulator: simulator.Options{Record: true}}), t})
 	})
 }
 

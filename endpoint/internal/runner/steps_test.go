@@ -98,7 +98,7 @@ func TestCreateEndpointWaitsForADeletedRegistrationOnlyIfThereIsTime(t *testing.
 	t.Parallel()
 	for timeout, want := range map[time.Duration]endpoint.Status{30 * time.Second: endpoint.StatusDeleting, time.Hour: endpoint.StatusNotRegistered} {
 		synctest.Test(t, func(t *testing.T) {
-			clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDeleting})
+			clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDeleting})
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
 			service, err := clouds.Client.Service(ctx, clouds.Spec.NodeGroup, nil)
@@ -120,7 +120,7 @@ func TestStepsOutlastStaleReads(t *testing.T) {
 	starts := []simulator.EndpointState{"", simulator.EndpointStateCreating, simulator.EndpointStateDiscovered, simulator.EndpointStatePending}
 	for _, seed := range fixture.Seeds(t, 120) {
 		synctest.Test(t, func(t *testing.T) {
-			clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: starts[seed/12%len(starts)], Simulator: simulator.Options{Seed: uint64(seed), Record: true}})
+			clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: starts[seed/12%len(starts)], Simulator: simulator.Options{Seed: uint64(seed), Record: true}})
 			fixture.Check(t, clouds.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, TiDBCloud: 110 * time.Second}))
 			var callers sync.WaitGroup
 			for i := range 2 {
@@ -163,7 +163,7 @@ func TestCostOfTheSteps(t *testing.T) {
 func TestCreateEndpointUnderAnOldRegistrationNeedsNoInterface(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateGone})
+		clouds := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateGone})
 		fixture.Check(t, clouds.Simulator.DefineAzureRole("narrow", []string{"*"}, []string{"Microsoft.Network/networkInterfaces/read"}))
 		fixture.Check(t, clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, "narrow"))
 		service, err := clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)

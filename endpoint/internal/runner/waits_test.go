@@ -42,7 +42,7 @@ func newTimed(t *testing.T, state simulator.EndpointState, failFast bool) *timed
 		fixture.Check(t, err)
 		return w
 	}
-	w := &timed{Clouds: endpointtest.ForTest(t, nil), t: t, failFast: failFast}
+	w := &timed{Clouds: fixture.ForTest(t, nil), t: t, failFast: failFast}
 	w.transport = w.Simulator.Do
 	if state != "" {
 		var err error
@@ -54,7 +54,7 @@ func newTimed(t *testing.T, state simulator.EndpointState, failFast bool) *timed
 
 // process returns a client that remembers nothing.
 func (w *timed) process() *endpoint.Client {
-	options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: w.transport}, FailFast: w.failFast}
+	options := &endpoint.ClientOptions{ClientOptions: fixture.RequirePauses(w.t.Errorf, azcore.ClientOptions{Transport: w.transport}), FailFast: w.failFast}
 	client, err := endpoint.NewClientWithCredentials(w.AzureCredential, w.TiDBCredential, options)
 	fixture.Check(w.t, err)
 	return client

@@ -51,7 +51,7 @@ func runApprovals(t *testing.T, seeds int, first, second string) {
 				random := rand.New(rand.NewPCG(uint64(seed), 0))
 				lag := time.Duration(random.IntN(3)) * 30 * time.Second
 				options := simulator.Options{Seed: uint64(seed + 1), ReadLag: simulator.ReadLag{TiDBCloud: lag, Steady: seed%2 == 0}}
-				a := &approval{Clouds: endpointtest.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random, deletions: deletions}
+				a := &approval{Clouds: fixture.ForTest(t, &endpointtest.Options{Simulator: options}), t: t, random: random, deletions: deletions}
 				a.operations = []string{"Accept", first, second}
 				time.Sleep(10 * time.Minute)
 				for range 12 {

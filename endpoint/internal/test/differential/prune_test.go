@@ -19,6 +19,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -210,7 +211,7 @@ func (p *pruning) present(name string) (inAzure, registered bool) {
 
 // process returns the clients of a new process, whose requests pass through Do.
 func (p *pruning) process() prune.Fleet {
-	options := azcore.ClientOptions{Transport: p}
+	options := fixture.RequirePauses(p.t.Errorf, azcore.ClientOptions{Transport: p})
 	azure := must(privatelink.NewClient(p.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: options}}))
 	tidb := must(tidbcloud.NewClient(p.TiDBCredential, &tidbcloud.ClientOptions{ClientOptions: options}))
 	return prune.Fleet{Name: prunedFleet, Client: must(endpoint.NewClient(azure, tidb, nil))}

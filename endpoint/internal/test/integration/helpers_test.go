@@ -5,6 +5,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -18,9 +19,7 @@ func check(t *testing.T, err error) {
 // cloudsWith returns simulated clouds in which TiDB Cloud behaves as specified.
 func cloudsWith(t *testing.T, behavior simulator.TiDBCloudBehavior) *endpointtest.Clouds {
 	t.Helper()
-	clouds, err := endpointtest.New(nil)
-	check(t, err)
-	clouds.Simulator.ReportTo(t)
+	clouds := fixture.ForTest(t, nil)
 	check(t, clouds.Simulator.SetTiDBCloudBehavior(behavior))
 	return clouds
 }

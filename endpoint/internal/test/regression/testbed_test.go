@@ -46,10 +46,7 @@ type testbed struct {
 
 func newTestbed(t *testing.T, options simulator.Options) testbed {
 	t.Helper()
-	clouds, err := endpointtest.New(&endpointtest.Options{Simulator: options})
-	check(t, err)
-	clouds.Simulator.ReportTo(t)
-	return testbed{clouds, t}
+	return testbed{fixture.ForTest(t, &endpointtest.Options{Simulator: options}), t}
 }
 
 func check(t *testing.T, err error) {
@@ -163,7 +160,8 @@ func (w testbed) client(key simulator.APIKey, faults ...*fault) *endpoint.Client
 	}
 	credential, err := tidbcloud.NewCredential(key.Public, string(key.Private))
 	check(w.t, err)
-	client, err := endpoint.NewClientWithCredentials(w.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}})
+	options := fixture.RequirePauses(w.t.Errorf, azcore.ClientOptions{Transport: transport})
+	client, err := endpoint.NewClientWithCredentials(w.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: options})
 	check(w.t, err)
 	return client
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -28,7 +29,7 @@ func newWorld(t *testing.T, d difference, state simulator.EndpointState) *world 
 	t.Helper()
 	sim := simulator.New(&d.options)
 	c := &cloud{sim: sim, change: d.change, turn: make(chan struct{}, 1)}
-	clouds, err := endpointtest.New(&endpointtest.Options{World: sim, EndpointState: state, ClientOptions: azcore.ClientOptions{Transport: c}})
+	clouds, err := endpointtest.New(&endpointtest.Options{World: sim, EndpointState: state, ClientOptions: fixture.RequirePauses(t.Errorf, azcore.ClientOptions{Transport: c})})
 	check(t, err)
 	clouds.Spec.NodeGroup.ID = "" // most users specify only the cluster
 	key := sim.AddAPIKey(simulator.RoleOrganizationOwner)

@@ -81,7 +81,8 @@ func reuseAddressInOtherProject(b *testbed) error {
 func (s situation) start(t *testing.T, withAzure bool, options azcore.ClientOptions) *testbed {
 	t.Helper()
 	clouds := must(endpointtest.New(&endpointtest.Options{
-		Simulator: simulator.Options{Seed: 1}, Cluster: simulator.Cluster{JustCreated: s.state == ""}, ClientOptions: options,
+		Simulator: simulator.Options{Seed: 1}, Cluster: simulator.Cluster{JustCreated: s.state == ""},
+		ClientOptions: fixture.RequirePauses(t.Errorf, options),
 	}))
 	clouds.Spec.NodeGroup.ID = ""
 	b := &testbed{
