@@ -24,11 +24,12 @@ func specAt(group, subnet string) model.Spec {
 
 // A step is a read by a run with a spec.
 type step struct {
-	spec         model.Spec
-	subnet, nic  string // of the private endpoint that Azure shows; "" if there is none
-	registration string
-	created      bool
-	at           time.Duration
+	spec           model.Spec
+	subnet, nic    string // of the private endpoint that Azure shows; "" if there is none
+	registration   string
+	created        bool
+	createdEarlier bool // by the same run
+	at             time.Duration
 }
 
 func (s step) evidence() Evidence {
@@ -43,6 +44,7 @@ func (s step) evidence() Evidence {
 	if s.registration != "" {
 		now.Endpoint.Connection = model.Connection{NodeGroup: group, ID: s.registration, Status: model.StatusActive}
 	}
+	now.Begun.Create = s.createdEarlier
 	return Evidence{Now: now, Spec: s.spec, Created: s.created, ReadAt: epoch.Add(s.at), ConfirmAfter: 2 * time.Minute}
 }
 
@@ -65,6 +67,8 @@ func summary(l Ledger) string {
 func TestLedger(t *testing.T) {
 	t.Parallel()
 	a, b, moved := specAt("g1", "a"), specAt("g1", "b"), specAt("g2", "a")
+	named := a
+	named.CustomNetworkInterfaceName = "n0"
 	adopt, lostCreation := step{spec: a, subnet: "a", nic: "n1", registration: "r1"}, step{spec: a, created: true}
 	for name, test := range map[string]struct {
 		steps []step
@@ -97,6 +101,14 @@ func TestLedger(t *testing.T) {
 		"a read after an edit may be stale": {
 			steps: []step{adopt, {spec: b, subnet: "b", nic: "n0"}},
 			want:  "g1/b/n0/, g1/a/n1/r1", pinned: "g1/b/n0/, g1/a/n1/r1 pinned to n1",
+		},
+		"a read after an edit may show a predecessor in the same subnet": {
+			steps: []step{adopt, {spec: named, subnet: "a", nic: "n0"}},
+			want:  "g1/a/n0/ pinned to n0, g1/a/n1/r1",
+		},
+		"a read after a creation may show a predecessor": {
+			steps: []step{{spec: a, subnet: "a", nic: "n2", created: true}, {spec: a, subnet: "a", nic: "n1", createdEarlier: true}},
+			want:  "g1/a/n2/",
 		},
 		"the same interface name after an edit": {
 			steps: []step{adopt, {spec: b, subnet: "b", nic: "n1"}},

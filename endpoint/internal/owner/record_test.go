@@ -82,6 +82,17 @@ func TestClaimSuccessor(t *testing.T) {
 	}
 }
 
+func TestCleanupRecordDoesNotHideASuccessor(t *testing.T) {
+	t.Parallel()
+	spec := specAt("g1", "a")
+	l := Ledger{Evidence{Now: shown("")}.Record(spec)}
+	l[0].Cleanup = true
+	const want = "g1/a/n1/r1 cleanup, g1/a/n2/r2"
+	if got := summary(l.ClaimSuccessor(Evidence{Now: shown("recreated reregistered")}, spec)); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestClaimWithIncompleteEvidence(t *testing.T) {
 	t.Parallel()
 	spec := specAt("g1", "a")

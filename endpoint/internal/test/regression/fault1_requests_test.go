@@ -583,3 +583,15 @@ func TestAuditLeavesOutAClusterThatItCannotRead(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestTagsDoNotProvisionAWorkingEndpointAgain(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		w.connect(w.Spec)
+		w.failUpdate()
+		spec := ofTeam("ours", w.Spec)
+		spec.UpdateTags = true
+		check(t, w.connectBy("Connect", w.process(w.forbid(puts)), spec))
+		w.wantClouds("tidb: Approved ACTIVE")
+	})
+}

@@ -13,6 +13,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -412,4 +414,29 @@ func TestSavedListDoesNotHideARegistration(t *testing.T) {
 		})
 	}
 	cases.Run()
+}
+
+func TestReplacementKeepsItsOwnerWhenALostDeletionIsRepeated(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{Record: true}, func(t *testing.T, w testbed) {
+		w.Spec.Tags = map[string]string{ownertag.Fleet: "billing"}
+		spec := w.failAcceptance()
+		spec.Tags = nil
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, Steady: true}))
+		fleet := fleetOf(t, spec)
+		var saved *endpoint.Fleet
+		w.stepUntil(fleet, func() bool {
+			if w.deletions() > 0 {
+				return true
+			}
+			saved = fixture.Reloaded(t, fleet)
+			return false
+		})
+		time.Sleep(time.Minute) // the endpoint is gone, but reads still show it
+		w.resume(saved)
+		w.wantDeletions(2)
+		finishSaved(t, w.process(), saved)
+		w.wantConnected(saved, true)
+		w.wantTag(ownertag.Fleet, "billing")
+	})
 }

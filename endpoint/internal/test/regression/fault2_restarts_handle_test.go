@@ -194,3 +194,23 @@ func TestUnregisterAfterAnInterruptedAccept(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestShortUnregisterWithoutAzureExpectsTheRegistrationOfAnInterruptedAccept(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		w.connect(w.Spec)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		stale := w.emptyList().later()
+		client, err := endpoint.NewClientWithoutAzure(w.process(stale, w.on(registers).replace(canceling(cancel))).TiDB(), nil)
+		check(t, err)
+		ep := w.handle(client)
+		check(t, ep.Unregister(ctx, nil))
+		w.deleteInAzure(w.Spec.EndpointID)
+		address := w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress
+		wantCode(t, ep.Accept(ctx, &endpoint.AcceptOptions{PrivateIPAddress: address}), endpoint.CodeCanceled)
+		stale.enable(true)
+		wantCode(t, ep.Unregister(w.within(time.Minute), nil), endpoint.CodeTimeout)
+		w.wantClouds("tidb: Approved ACTIVE")
+	})
+}

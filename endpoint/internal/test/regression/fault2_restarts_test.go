@@ -278,3 +278,17 @@ func TestSecondRemovalAfterALostCreation(t *testing.T) {
 		w.wantNothingLeft()
 	})
 }
+
+func TestShortDisconnectConfirmsADeletionWhoseResultItHasMissed(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		w.connect(w.Spec)
+		check(t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no"))
+		client := w.clientMissingTheEndpointAfterADeletion(time.Now().Add(100 * time.Second))
+		wantCode(t, client.Disconnect(w.within(time.Second), w.Spec, nil), endpoint.CodeTimeout)
+		wantCode(t, client.Disconnect(w.within(90*time.Second), w.Spec, nil), endpoint.CodeTimeout)
+		w.wantClouds("tidb: Disconnected")
+		check(t, client.Disconnect(t.Context(), w.Spec, nil))
+		w.wantNothingLeft()
+	})
+}

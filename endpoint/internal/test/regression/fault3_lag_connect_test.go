@@ -241,3 +241,29 @@ func TestLongWaitForAzureDoesNotReviveADeletedRegistration(t *testing.T) {
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
 }
+
+func TestTagUpdateThatIsNotFoundIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		working, spec := w.connect(ofTeam("old", w.Spec)), ofTeam("new", w.Spec)
+		spec.UpdateTags = true
+		client := w.process(w.on(puts).once().respond(azureNotFound))
+		wantCode(t, w.connectBy("Connect", client, spec), endpoint.CodeNotFound)
+		w.wantWorking(working)
+		w.wantTag("team", "old")
+	})
+}
+
+func TestStaleReadDoesNotReviveARegistrationThatSomebodyDeletes(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		c := w.connect(w.Spec).Connection
+		old := w.rememberReady()
+		_, err := w.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), c.NodeGroup.Cluster, c.NodeGroup.ID, c.ID, nil)
+		check(t, err)
+		const lag = 20 * time.Second // only the list is current
+		client := w.process(old.serve(toAzure).enableFor(lag), w.on(reads(c.ID)).enableFor(lag).rewrite(`"DELETING"`, `"ACTIVE"`))
+		wantCode(t, w.connectBy("Connect", client, w.Spec), endpoint.CodeUnusable)
+		w.wantClouds("tidb: Disconnected")
+	})
+}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -597,4 +598,28 @@ func TestNotFoundDoesNotConfirmThatARegistrationIsGone(t *testing.T) {
 		})
 	}
 	cases.Run()
+}
+
+func TestDisconnectDoesNotTakeAProxyForADeletedCluster(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		w.leaveRegistration()
+		client := w.process(w.on(aboutRegistrations).respond(proxyNotFound))
+		wantCode(t, client.Disconnect(t.Context(), w.Spec, nil), endpoint.CodeUnavailable)
+		w.wantOnlyARegistration()
+	})
+}
+
+func TestFinalizerPostponesARateLimitedSecondReadOfARejectedID(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		id := w.connect(w.Spec).Connection.ID
+		rejected := w.on(reads(id), w.whileState(id, "")).respond(fixture.Respond(http.StatusBadRequest, `{"code":49900001,"message":"invalid ID"}`))
+		limited := w.on(reads(id), rejected.hasFired).once().respond(keyLimitReached)
+		o, client := w.newObject(), w.process(limited, rejected)
+		for result := o.callOnce(finalizerCall, client); result.Action != endpoint.ActionNone; result = o.callOnce(finalizerCall, client) {
+			time.Sleep(result.After)
+		}
+		w.wantNothingLeft()
+	})
 }

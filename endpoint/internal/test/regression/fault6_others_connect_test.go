@@ -333,3 +333,91 @@ func TestReplacementKeepsAnEndpointThatIsRecreatedDuringTheCall(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestThrottledReplacementSparesASuccessor(t *testing.T) {
+	t.Parallel()
+	for name, readFails := range map[string]bool{"the next read shows it": false, "the next read fails": true} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			ours := w.failAcceptance()
+			theirs, _ := w.another(simulator.Cluster{})
+			connected := make(chan endpoint.EndpointSnapshot, 1)
+			recheck, throttled := w.throttleRecheck(func() {
+				defer close(connected)
+				w.deleteInAzure(ours.EndpointID)
+				connected <- w.connect(theirs)
+			})
+			failedRead := w.on(readsEndpoint(ours), recheck.hasFired).enable(readFails).times(2).respond(azureDenied) // a denied read is repeated
+			wantCode(t, w.connectBy("Connect", w.process(recheck, throttled, failedRead), ours), endpoint.CodeMismatch)
+			w.wantWorking(<-connected)
+		})
+	}
+}
+
+func TestThrottledRepairDoesNotOverwriteASuccessor(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{Durations: simulator.Durations{Acceptance: 20 * time.Minute}}, func(t *testing.T, w testbed) {
+		w.connectByHand(w.Spec)
+		w.failUpdate()
+		time.Sleep(time.Minute) // until Azure shows the approval
+		recheck, throttled := w.throttleRecheck(func() {
+			time.Sleep(4 * time.Minute)
+			w.deleteInAzure(w.Spec.EndpointID)
+			w.createInAzure(ofTeam("theirs", w.Spec), w.ServiceID)
+		})
+		stale := w.on(aboutRegistrations).once().rewrite(`"FAILED"`, `"PENDING"`)
+		slowRoleCheck := w.on(validates).once().respond(retryAfter(55)) // makes the run read again before the repair
+		wantCode(t, w.connectBy("Connect", w.process(recheck, throttled, stale, slowRoleCheck), ofTeam("ours", w.Spec)), endpoint.CodeUnusable)
+		w.wantTag("team", "theirs")
+	})
+}
+
+func TestCreationAfterThrottledReadsDoesNotOverwriteANewEndpoint(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		// The first read is fast. The next two are each throttled for three minutes, and the last of them is stale.
+		read := readsEndpoint(w.Spec)
+		client := w.process(
+			w.on(read, skipping(1)).times(3).respond(retryAfter(60)),
+			w.on(read, skipping(2)).times(3).respond(retryAfter(60)),
+			w.on(read, skipping(2)).once().respond(azureNotFound),
+		)
+		done := w.startConnect(client, ofTeam("ours", w.Spec))
+		time.Sleep(5 * time.Minute)
+		w.createInAzure(ofTeam("theirs", w.Spec), w.ServiceID)
+		check(t, <-done)
+		w.wantTag("team", "theirs")
+	})
+}
+
+func TestConfirmationOfADeniedCreationDoesNotOverwriteANewEndpoint(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{Record: true}, func(t *testing.T, w testbed) {
+		o := w.newObject()
+		o.spec = ofTeam("ours", w.replaceable(simulator.EndpointStateGone))
+		check(t, w.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Status: http.StatusForbidden, Code: "RequestDisallowedByPolicy"}))
+		o.callUntilError(reconcileCall, endpoint.CodePolicyDenied)
+		w.unregister()
+		time.Sleep(10 * time.Minute)
+		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+		w.startCreating(ofTeam("theirs", w.Spec))
+		time.Sleep(90 * time.Second) // TiDB Cloud has discovered the endpoint, which Azure does not show yet
+		o.reconcile()
+		w.wantTag("team", "theirs")
+	})
+}
+
+func TestRetriedReplacementKeepsARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		spec := w.replaceable(simulator.EndpointStateFailed)
+		client := w.process(w.on(toTiDB, deletes).lasting(time.Minute).respond(tidbUnavailable))
+		wantCode(t, w.connectBy("Connect", client, w.Spec), endpoint.CodeUnusable)
+		w.deleteInAzure(spec.EndpointID)
+		recreated := w.createInAzure(spec, w.ServiceID)
+		time.Sleep(10 * time.Minute)
+		check(t, w.connectBy("Connect", client, spec))
+		w.wantKept(recreated)
+		w.wantClouds("tidb: Approved ACTIVE")
+	})
+}

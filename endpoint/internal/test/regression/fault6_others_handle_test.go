@@ -474,3 +474,45 @@ func TestResumedUnregisterSparesTheRecreatedEndpoint(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestCreateEndpointDoesNotReturnWhatWasDeletedWhileReadsFailed(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		failedReads int // before the deletion
+		reused      bool
+	}{
+		"deleted before the first read":    {0, false},
+		"name reused before the last read": {5, true},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.replaceable(simulator.EndpointStateRejected)
+			failing := startingIn(time.Second)
+			deletion := w.on(readsService, failing, skipping(test.failedReads)).once().before(func() {
+				w.deleteInAzure(w.Spec.EndpointID)
+				if test.reused {
+					w.startCreating(w.inAnotherNetwork())
+				}
+			})
+			service, err := w.process(deletion, w.on(readsService, failing).respond(tidbDenied)).Service(t.Context(), w.Spec.NodeGroup, nil)
+			check(t, err)
+			_, err = service.CreateEndpoint(t.Context(), w.Spec, nil)
+			wantCode(t, err, endpoint.CodePermissionDenied)
+			w.wantDeletions(1)
+		})
+	}
+}
+
+func TestRejectDoesNotResendItsDeletionAfterAnAcceptance(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		address := w.createInAzure(w.Spec, w.ServiceID).PrivateIPAddress
+		time.Sleep(time.Hour)
+		client := w.process(w.on(deletes).once().respond(func(r *http.Request) (*http.Response, error) {
+			w.register(w.Spec, address)
+			return tidbUnavailable(r)
+		}))
+		wantCode(t, w.handle(client).Reject(t.Context(), nil), endpoint.CodeMismatch)
+		w.wantClouds("tidb: Approved ACTIVE")
+	})
+}

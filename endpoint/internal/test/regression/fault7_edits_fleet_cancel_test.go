@@ -433,3 +433,19 @@ func TestSetAfterALostDeletion(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestCanceledRemovalKeepsAnUnregisteredEndpoint(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		created := w.createInAzure(w.Spec, w.ServiceID)
+		time.Sleep(time.Hour)
+		fleet := fleetOf(t, w.Spec)
+		fleet.Remove(w.Spec.EndpointID)
+		w.refuseOneDeletion()
+		w.stepUntil(fleet, func() bool { return len(w.Simulator.UnfiredFaults()) == 0 })
+		check(t, fleet.Set(w.Spec))
+		finishSaved(t, w.Client, fleet)
+		w.wantConnected(fleet, true)
+		w.wantKept(created)
+	})
+}

@@ -186,3 +186,38 @@ func TestUnregisterOfAnAliasThroughAServiceWithTheSameName(t *testing.T) {
 	}
 	cases.Run()
 }
+
+func TestMistypedClusterKeepsARejectedEndpointWhenAListFails(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		list     condition
+		response wire
+		want     endpoint.Code
+	}{
+		"projects":      {reads("/projects"), tidbDenied, endpoint.CodeMismatch},
+		"registrations": {listsRegistrations, tidbUnavailable, endpoint.CodeUnavailable},
+	} {
+		bubble(t, name, func(t *testing.T) {
+			w := newTestbed(t, simulator.Options{})
+			w.connect(w.Spec)
+			w.reject(w.Spec)
+			mistyped := w.Spec
+			mistyped.NodeGroup = endpoint.NodeGroupID{Cluster: "10000000000000000404"}
+			wantCode(t, w.process(w.on(test.list).respond(test.response)).Disconnect(t.Context(), mistyped, nil), test.want)
+			w.wantDeletions(0)
+		})
+	}
+}
+
+func TestRepeatedUnregisterAtTheWrongClusterFails(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		working := w.connect(w.Spec)
+		w.Spec, _ = w.another(simulator.Cluster{})
+		ep := w.handle(w.Client)
+		for range 2 {
+			wantCode(t, ep.Unregister(t.Context(), nil), endpoint.CodeMismatch)
+		}
+		w.wantWorking(working)
+	})
+}

@@ -279,3 +279,15 @@ func TestOneVerdict(t *testing.T) {
 	}
 	cases.Run()
 }
+
+// Only the confirmation of an existing endpoint is limited to half of the time.
+func TestCreateEndpointUsesItsWholeTimeout(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		service, err := w.Client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		_, err = service.CreateEndpoint(w.within(25*time.Second), w.Spec, nil) // Azure takes 20 seconds
+		check(t, err)
+		w.wantClouds("tidb: Pending DISCOVERED")
+	})
+}

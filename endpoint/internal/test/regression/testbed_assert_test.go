@@ -169,3 +169,19 @@ func wantReleaseIgnored(t *testing.T, fleet *endpoint.Fleet, id privatelink.Priv
 		t.Errorf("Release dropped %d members, want 0", n)
 	}
 }
+
+// wantTag compares a tag of the testbed's private endpoint.
+func (w testbed) wantTag(name, want string) {
+	w.t.Helper()
+	if got := w.privateEndpoint().Tags[name]; got != want {
+		w.t.Errorf("the private endpoint has the tag %s=%q, want %q", name, got, want)
+	}
+}
+
+// wantKept fails the test if the testbed's private endpoint has been re-created since an earlier read.
+func (w testbed) wantKept(before privatelink.PrivateEndpoint) {
+	w.t.Helper()
+	if w.privateEndpoint().NetworkInterfaceID != before.NetworkInterfaceID {
+		w.t.Error("the private endpoint was deleted and re-created")
+	}
+}

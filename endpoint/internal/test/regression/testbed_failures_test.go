@@ -196,3 +196,13 @@ func (w testbed) throttledHandle(matches condition) (*endpoint.Endpoint, func(ti
 	client, throttle := w.throttledClient(matches)
 	return w.handle(client), throttle
 }
+
+// onRecheck returns a fault for the read of the registration that directly precedes a change. Only that read
+// follows a request to Azure. It must be the client's first fault.
+func (w testbed) onRecheck() *fault { return w.on(following(toAzure), gets, aboutRegistrations) }
+
+// throttleRecheck returns faults that throttle that read for five minutes, while somebody else acts.
+func (w testbed) throttleRecheck(meanwhile func()) (recheck, throttled *fault) {
+	recheck = w.onRecheck().once().before(func() { go meanwhile() })
+	return recheck, w.on(toTiDB, recheck.firedWithin(5*time.Minute)).respond(retryAfter(60))
+}

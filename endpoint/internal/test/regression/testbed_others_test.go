@@ -30,7 +30,7 @@ func (w testbed) leaveRegistration() (endpoint.Connection, endpoint.Spec) {
 func (w testbed) startCreating(spec endpoint.Spec) {
 	w.t.Helper()
 	_, err := w.Azure.BeginCreatePrivateEndpoint(w.t.Context(), spec.EndpointID, privatelink.PrivateEndpointParameters{
-		Location: "eastus2", SubnetID: spec.SubnetID, Service: w.ServiceID, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName,
+		Location: "eastus2", SubnetID: spec.SubnetID, Service: w.ServiceID, CustomNetworkInterfaceName: spec.CustomNetworkInterfaceName, Tags: spec.Tags,
 	}, nil)
 	check(w.t, err)
 }
@@ -153,14 +153,20 @@ func (w testbed) azure(method, id, body string) {
 func (w testbed) endpointWithAFailedUpdate() privatelink.PrivateEndpoint {
 	w.t.Helper()
 	created := w.createInAzure(w.Spec, w.ServiceID)
+	w.failUpdate()
+	time.Sleep(time.Hour)
+	return created
+}
+
+// failUpdate leaves the testbed's private endpoint in provisioning state Failed.
+func (w testbed) failUpdate() {
+	w.t.Helper()
 	check(w.t, w.Simulator.FailNextOperation(w.Spec.EndpointID.String(), "no"))
 	poller, err := w.Azure.BeginUpdatePrivateEndpointTags(w.t.Context(), w.Spec.EndpointID, map[string]string{"team": "billing"}, nil)
 	check(w.t, err)
 	if _, err := poller.PollUntilDone(w.t.Context(), nil); !errors.Is(err, endpoint.ErrFailed) {
 		w.t.Fatalf("got %v, want a failed update", err)
 	}
-	time.Sleep(time.Hour)
-	return created
 }
 
 // aliasOverALeftover leaves a FAILED registration at the testbed's cluster. Another team then uses the
@@ -191,5 +197,28 @@ func (w testbed) reject(spec endpoint.Spec) {
 func (w testbed) inSecondNodeGroup(spec endpoint.Spec) endpoint.Spec {
 	spec.NodeGroup.ID = w.addNodeGroup()
 	time.Sleep(time.Hour)
+	return spec
+}
+
+// replaceable adds the testbed's endpoint in a state, and returns a spec that may replace it.
+func (w testbed) replaceable(state simulator.EndpointState) endpoint.Spec {
+	w.t.Helper()
+	spec, err := w.AddEndpoint(w.Spec.EndpointID.Name, state)
+	check(w.t, err)
+	spec.MaxReplacements = 1
+	return spec
+}
+
+// withdrawn is like replaceable, for a private endpoint whose registration has been deleted.
+func (w testbed) withdrawn() endpoint.Spec {
+	w.t.Helper()
+	spec := w.replaceable(simulator.EndpointStateActive)
+	w.unregister()
+	return spec
+}
+
+// ofTeam returns a spec whose tag shows who has written the private endpoint last.
+func ofTeam(team string, spec endpoint.Spec) endpoint.Spec {
+	spec.Tags = map[string]string{"team": team}
 	return spec
 }

@@ -25,6 +25,9 @@ func registers(r *http.Request) bool {
 var (
 	listsEndpoints     = reads("/privateEndpoints")
 	listsRegistrations = reads("/privateEndpointConnections")
+	aboutRegistrations = pathHas("/privateEndpointConnections")
+	readsNetwork       = pathHas("/virtualNetworks/")
+	checksAddressRole  = reads("/networkInterfaces/none")
 	readsService       = reads("/privateLinkService")
 	readsInterface     = pathHas("/networkInterfaces")
 )
@@ -62,4 +65,11 @@ func skipping(n int) condition {
 // whileState matches while a registration has a state. The state of a deleted registration is "".
 func (w testbed) whileState(registration, state string) condition {
 	return func(*http.Request) bool { return w.stateOf(registration) == state }
+}
+
+// following matches the request that directly follows a matching one. It must see every request, so it must
+// be the first condition of the first fault.
+func following(c condition) condition {
+	var matched atomic.Bool
+	return func(r *http.Request) bool { return matched.Swap(c(r)) }
 }

@@ -24,6 +24,9 @@ var (
 	tidbDenied      = fixture.Respond(http.StatusForbidden, `{"code":403,"message":"permission denied"}`)
 	tidbUnavailable = fixture.Respond(http.StatusServiceUnavailable, `{"code":503,"message":"unavailable"}`)
 	tidbTimeout     = fixture.Respond(http.StatusGatewayTimeout, `{"code":504,"message":"timeout"}`)
+	tidbQuota       = fixture.Respond(http.StatusBadRequest, `{"code":8,"message":"quota exceeded"}`)
+
+	proxyNotFound = fixture.Respond(http.StatusNotFound, "<html>no route</html>")
 )
 
 func azureError(status int, code string) wire {
@@ -37,6 +40,15 @@ func retryAfter(seconds int) wire {
 		response.Header.Set("Retry-After", strconv.Itoa(seconds))
 		return response, err
 	}
+}
+
+// keyLimitReached responds that the API key has used all requests of this minute.
+func keyLimitReached(r *http.Request) (*http.Response, error) {
+	response, err := fixture.Respond(http.StatusTooManyRequests, "")(r)
+	response.Header.Set("X-Ratelimit-Remaining-Minute", "0")
+	response.Header.Set("X-Ratelimit-Limit-Minute", "100")
+	response.Header.Set("X-Ratelimit-Reset", "60")
+	return response, err
 }
 
 func connectionReset(*http.Request) (*http.Response, error) { return nil, simulator.ErrConnectionReset }

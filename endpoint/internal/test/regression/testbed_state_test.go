@@ -102,3 +102,11 @@ func (w testbed) service() endpoint.ServiceSnapshot {
 	check(w.t, err)
 	return service.Snapshot()
 }
+
+// privateEndpoint reads the testbed's private endpoint.
+func (w testbed) privateEndpoint() privatelink.PrivateEndpoint {
+	w.t.Helper()
+	read, err := w.Azure.GetPrivateEndpoint(w.t.Context(), w.Spec.EndpointID, nil)
+	check(w.t, err)
+	return read
+}

@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -186,4 +187,19 @@ func (w testbed) startDisconnect(client *endpoint.Client, spec endpoint.Spec) <-
 
 func (w testbed) startCall(ep *endpoint.Endpoint, method string) <-chan error {
 	return inBackground(func() error { return w.call(ep, method) })
+}
+
+// connectors lists a blocking, a scheduled and a resumed way to connect an endpoint.
+var connectors = []string{"Connect", "ConnectAll", "Reconcile"}
+
+// connectBy connects an endpoint in one of the ways of [connectors].
+func (w testbed) connectBy(method string, client *endpoint.Client, spec endpoint.Spec) error {
+	return fixture.Connectors()[method](w.within(time.Hour), &fixture.Clouds{Client: client, Spec: spec})
+}
+
+// within returns a context with a timeout.
+func (w testbed) within(timeout time.Duration) context.Context {
+	ctx, cancel := context.WithTimeout(w.t.Context(), timeout)
+	w.t.Cleanup(cancel)
+	return ctx
 }
