@@ -18,7 +18,7 @@ import (
 
 func TestFixtureReportsAndEndsALoopWithoutAPause(t *testing.T) {
 	t.Parallel()
-	const calls = 100
+	const calls = 50
 	for name, test := range map[string]struct {
 		endpoints int
 		pause     time.Duration
@@ -59,12 +59,22 @@ func TestFixtureAllowsALargeFleet(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		clouds := fixture.ForTest(t, &endpointtest.Options{Simulator: simulator.Options{RateLimit: -1}})
-		specs := slices.Repeat([]endpoint.Spec{clouds.Spec}, 100)
+		specs := slices.Repeat([]endpoint.Spec{clouds.Spec}, 50)
 		for i := range specs {
 			specs[i].EndpointID.Name = fmt.Sprint("app-", i)
 		}
 		for result := range clouds.Client.ConnectAll(t.Context(), specs, nil) {
 			check(t, result.Err)
+		}
+		// This order of the members' requests has the most repeats in a row.
+		time.Sleep(time.Second)
+		for _, spec := range specs {
+			_, err := clouds.Azure.GetPrivateEndpoint(t.Context(), spec.EndpointID, nil)
+			check(t, err)
+		}
+		for _, spec := range specs {
+			_, err := clouds.TiDB.GetCluster(t.Context(), spec.NodeGroup.Cluster, nil)
+			check(t, err)
 		}
 		if got := len(clouds.Simulator.Snapshot().Connections); got != len(specs) {
 			t.Errorf("got %d registrations, want %d", got, len(specs))

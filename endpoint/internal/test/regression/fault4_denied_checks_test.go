@@ -79,7 +79,7 @@ func TestReplacementDeletesNothingAfterAFailedRecheck(t *testing.T) {
 	t.Parallel()
 	for _, method := range []string{"Connect", "Reconcile"} {
 		bubble(t, method, func(t *testing.T) {
-			w := newTestbed(t, simulator.Options{})
+			w := newTestbed(t, simulator.Options{RateLimit: -1}) // the rate limit could hide a missing pause
 			spec := w.replaceable(simulator.EndpointStateFailed)
 			wantCode(t, w.connectBy(method, w.process(w.onRecheck().respond(tidbDenied)), spec), endpoint.CodePermissionDenied)
 			w.wantDeletions(0)
