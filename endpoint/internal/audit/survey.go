@@ -14,10 +14,11 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// survey collects the facts that [hostTargets.useOf] needs. It keeps what every read has shown, because any one
-// response may be wrong or incomplete.
+// survey collects the facts that [hostTargets.useOf] needs. Any one response may be wrong or incomplete, so it
+// keeps what every read has shown, and believes a 404 only if a second read agrees.
 type survey struct {
 	addresses
 	client    *remote.Client
@@ -83,7 +84,9 @@ func (s *survey) read(ctx context.Context, subscriptions []string, services *rem
 		err = s.listTiDBCloud(ctx)
 	}
 	for _, subscription := range subscriptions {
-		listed, failed := inventory.List(ctx, s.client.Azure, inventory.Scope{SubscriptionID: subscription})
+		listed, failed := remote.RereadIfNotShown(func() ([]inventory.Instance, error) {
+			return inventory.List(ctx, s.client.Azure, inventory.Scope{SubscriptionID: subscription})
+		})
 		if !denied(failed) {
 			err = cmp.Or(err, errs.Wrap("list private endpoints", subscription, failed))
 		}
@@ -129,7 +132,9 @@ func (s *survey) readDisputedServices(ctx context.Context, reads *remote.Cache) 
 }
 
 func (s *survey) readService(ctx context.Context, reads *remote.Cache, group model.NodeGroupID) error {
-	service, err := remote.Cached(reads, group, func() (*remote.Service, error) { return s.client.FindService(ctx, group) })
+	service, err := remote.RereadIfNotShown(func() (*remote.Service, error) {
+		return remote.Cached(reads, group, func() (*remote.Service, error) { return s.client.FindService(ctx, group) })
+	})
 	if err != nil {
 		s.services[group] = model.ServiceSnapshot{}
 		return ignoreNotFound(err)
@@ -174,9 +179,13 @@ func (s *survey) listTiDBCloud(ctx context.Context) error {
 
 // listCluster lists all node groups of a cluster. A deleted cluster or node group has no endpoints.
 func (s *survey) listCluster(ctx context.Context, cluster string) error {
-	_, groups, err := s.client.NodeGroups(ctx, cluster)
+	groups, err := remote.RereadIfNotShown(func() ([]tidbcloud.NodeGroup, error) {
+		_, groups, err := s.client.NodeGroups(ctx, cluster)
+		return groups, err
+	})
 	for _, group := range groups {
-		listed, err := s.client.ListByEndpoint(ctx, model.NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}, "")
+		id := model.NodeGroupID{Cluster: cluster, ID: group.TidbNodeGroupID}
+		listed, err := remote.RereadIfNotShown(func() (remote.ByEndpoint, error) { return s.client.ListByEndpoint(ctx, id, "") })
 		if ignoreNotFound(err) != nil {
 			return err
 		}
@@ -193,28 +202,15 @@ func ignoreNotFound(err error) error {
 }
 
 // readAddresses reads the IP addresses that the lists omit and that can affect a decision.
-func (s *survey) readAddresses(ctx context.Context, subscriptions []string) error {
-	addresses := map[string]bool{}
-	for _, f := range s.leftovers {
-		addresses[f.Connection.PrivateIPAddress] = true
-	}
-	err := s.readEach(ctx, subscriptions, func(c *candidate) bool { return c.azure.PrivateIPAddress == "" && s.mayReachCluster(c) })
-	// One response is not enough to dismiss an endpoint that is registered with a leftover's address.
-	return cmp.Or(err, s.readEach(ctx, subscriptions, func(c *candidate) bool {
-		return c.missing && slices.ContainsFunc(c.listed, func(l model.Connection) bool { return addresses[l.PrivateIPAddress] })
-	}))
-}
-
-func (s *survey) readEach(ctx context.Context, subscriptions []string, wanted func(*candidate) bool) (err error) {
+func (s *survey) readAddresses(ctx context.Context, subscriptions []string) (err error) {
 	var ids []privatelink.PrivateEndpointID
 	for _, key := range slices.Sorted(maps.Keys(s.endpoints)) {
-		if c := s.endpoints[key]; wanted(c) {
+		if c := s.endpoints[key]; c.azure.PrivateIPAddress == "" && s.mayReachCluster(c) {
 			ids = append(ids, c.azure.ID)
 		}
 	}
-	for _, r := range readEndpoints(ctx, s.client, ids) {
+	for _, r := range s.readEach(ctx, ids) {
 		c := s.candidate(r.id)
-		c.missing = false
 		switch {
 		case r.err == nil:
 			s.addEndpoint(r.endpoint)
@@ -227,6 +223,19 @@ func (s *survey) readEach(ctx context.Context, subscriptions []string, wanted fu
 		}
 	}
 	return err
+}
+
+// readEach reads private endpoints, and repeats the reads that find nothing. The results are in any order.
+func (s *survey) readEach(ctx context.Context, ids []privatelink.PrivateEndpointID) (reads []endpointRead) {
+	var again []privatelink.PrivateEndpointID
+	for _, r := range readEndpoints(ctx, s.client, ids) {
+		if errs.NotShown(r.err) {
+			again = append(again, r.id)
+		} else {
+			reads = append(reads, r)
+		}
+	}
+	return append(reads, readEndpoints(ctx, s.client, again)...)
 }
 
 // denied reports whether the Azure credential has no access, which another attempt would not change.
