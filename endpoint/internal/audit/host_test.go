@@ -73,6 +73,11 @@ func TestHostUse(t *testing.T) {
 			edit:      func(_ *addresses, c *model.Connection) { c.NodeGroup.Cluster = "1001" },
 			want:      hostUse{hostReachesCluster, "prod (and of 1 more)"},
 		},
+		"no service has a resource ID": {
+			endpoints: []candidate{live},
+			edit:      func(a *addresses, _ *model.Connection) { a.services[model.NodeGroupID{}] = model.ServiceSnapshot{} },
+			want:      reaches,
+		},
 		"no service is known": {
 			endpoints: []candidate{shown("next", address, vendor, approved)}, edit: func(a *addresses, _ *model.Connection) { clear(a.services) }, want: reaches,
 		},

@@ -363,6 +363,21 @@ func TestLeavingTheLoopStopsTheDeletions(t *testing.T) {
 	})
 }
 
+func TestLeavingTheLoopAtASkippedFindingDeletesNothing(t *testing.T) {
+	run(t, "orphaned", orphaned, func(t *testing.T, w *fixture.Clouds) {
+		marked := audit(t, w)[0]
+		unmarked := marked
+		unmarked.SafeToDelete = nil
+		for range w.Client.DeleteFindings(t.Context(), []endpoint.Finding{unmarked, marked}, nil) {
+			break
+		}
+		time.Sleep(time.Hour)
+		if got := w.Sim.Snapshot().Connections; len(got) != 2 {
+			t.Errorf("got the registrations %+v, want the working one and the orphaned one", got)
+		}
+	})
+}
+
 func TestDryRunSendsNoRequest(t *testing.T) {
 	run(t, "orphaned", orphaned, func(t *testing.T, w *fixture.Clouds) {
 		findings := audit(t, w)

@@ -139,6 +139,50 @@ func TestDeadEndpointInOverlappingNetworkIsDeletedInAzure(t *testing.T) {
 	}
 }
 
+// Disconnect, the usual remedy for a dead duplicate, would also delete the registration.
+func TestRemedyOfADuplicateSparesItsHostName(t *testing.T) {
+	run(t, "rejected", steps(connect, reject, overlap), func(t *testing.T, w *fixture.Clouds) {
+		findings := audit(t, w)
+		if len(findings) != 2 || findings[1].Kind != endpoint.FindingKindDuplicate {
+			t.Fatalf("got the findings %+v, want Dead and Duplicate", findings)
+		}
+		if got := findings[1].Remedy; !strings.Contains(got, reachesStandby) || strings.Contains(got, "Disconnect") {
+			t.Errorf("got the remedy %q, want a warning about the host name instead of Disconnect", got)
+		}
+	})
+}
+
+// The name "moved" has two findings, so its private endpoint is deleted last. Before that, the last check spares
+// the registration of the rejected endpoint.
+func TestDeletionsAfterASparedHostName(t *testing.T) {
+	moved := func(t *testing.T, w *fixture.Clouds) {
+		w.Spec.EndpointID.Name = "moved"
+		steps(orphaned, ofDeletedCluster)(t, w)
+	}
+	for name, test := range map[string]struct {
+		leave     bool
+		endpoints int // including the two that work
+	}{
+		"the caller continues":       {false, 2},
+		"the caller leaves the loop": {true, 3},
+	} {
+		run(t, name, steps(connect, reject, moved), func(t *testing.T, w *fixture.Clouds) {
+			findings := audit(t, w)
+			overlap(t, w)
+			for r := range w.Client.DeleteFindings(t.Context(), findings, nil) {
+				fixture.Check(t, r.Err)
+				if test.leave && r.HostNameUse != "" {
+					break
+				}
+			}
+			time.Sleep(time.Hour)
+			if now := w.Sim.Snapshot(); len(now.PrivateEndpoints) != test.endpoints || len(now.Connections) != 3 {
+				t.Errorf("got %d private endpoints and %d registrations, want %d and 3", len(now.PrivateEndpoints), len(now.Connections), test.endpoints)
+			}
+		})
+	}
+}
+
 func deleteWithUnusedHosts(t *testing.T, w *fixture.Clouds, findings []endpoint.Finding) endpoint.DeleteFindingsResult {
 	t.Helper()
 	r := slices.Collect(w.Client.DeleteFindings(t.Context(), findings[:1], &endpoint.DeleteFindingsOptions{HostNamesUnused: true}))[0]

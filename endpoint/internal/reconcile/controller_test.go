@@ -33,6 +33,12 @@ func newManaged(t testing.TB, s fixture.Options) *managed {
 	return &managed{Clouds: fixture.New(t, s), t: t}
 }
 
+// withManaged runs a parallel test in a synctest bubble. The test may set a read lag.
+func withManaged(t *testing.T, test func(*testing.T, *managed)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { test(t, newManaged(t, fixture.Options{Record: true})) })
+}
+
 // call makes one call with a new client, and fails the test if the call waits.
 func (m *managed) call() (endpoint.Reconciliation, error) {
 	m.t.Helper()
@@ -342,6 +348,36 @@ func TestUpdateTagsThatAPolicyOverrides(t *testing.T) {
 		result := m.mustSettle()
 		if m.wantStable(result, nil); m.Writes(from) != 1 || !strings.Contains(result.Message, "Azure Policy") {
 			t.Errorf("%d writes, message %q", m.Writes(from), result.Message)
+		}
+	})
+}
+
+func TestTemporaryErrorOfAChangeHasAPause(t *testing.T) {
+	withManaged(t, func(t *testing.T, m *managed) {
+		fixture.Check(t, m.Sim.InjectFault(simulator.Fault{Method: http.MethodPut, Status: http.StatusServiceUnavailable, Times: -1}))
+		if result, err := m.settle(); !errors.Is(err, endpoint.ErrTemporary) || result.After <= 0 {
+			t.Errorf("got the pause %s and the error %v, want a pause and a temporary error", result.After, err)
+		}
+		m.WantDisconnected(t)
+	})
+}
+
+// A lock stops a confirmed replacement. Somebody then re-creates the endpoint with the same interface name.
+func TestFailedDeletionConfirmsNothingAboutASuccessor(t *testing.T) {
+	withManaged(t, func(t *testing.T, m *managed) {
+		m.Spec.CustomNetworkInterfaceName, m.Spec.MaxReplacements = "tidb-nic", 1
+		m.addUnlisted("10.0.0.8")
+		fixture.Check(t, m.Sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Status: http.StatusConflict, Code: "ScopeLocked", Times: -1}))
+		if _, err := m.settle(); err == nil || !strings.Contains(err.Error(), "ScopeLocked") {
+			t.Fatalf("got the error %v, want ScopeLocked", err)
+		}
+		m.Sim.ClearFaults()
+		m.DeleteInAzure(t, true)
+		m.addUnlisted("10.0.0.9")
+
+		from := len(m.Sim.Journal())
+		if result, err := m.call(); err != nil || result.Action != endpoint.ActionConfirm || m.ChangesSince(from) != nil {
+			t.Errorf("got %q, the error %v and the changes %v, want only a confirmation", result.Action, err, m.ChangesSince(from))
 		}
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // No stored state makes Reconcile panic or change an endpoint that works.
@@ -40,5 +41,27 @@ func FuzzReconcileState(f *testing.F) {
 				t.Errorf("changed a working endpoint: %v", done)
 			}
 		})
+	})
+}
+
+// The caller has lost the result of a creation that the clouds do not show yet. It passes only State in Previous,
+// and calls before the next read is due.
+func TestEarlyCallsDoNotShortenAConfirmation(t *testing.T) {
+	withManaged(t, func(t *testing.T, m *managed) {
+		fixture.Check(t, m.Sim.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
+		time.Sleep(time.Hour)
+		_, err := m.call()
+		fixture.Check(t, err)
+		m.state, m.deleting = "", true
+		for range 10 {
+			result, err := m.Client.ReconcileDisconnect(t.Context(), m.Spec, &endpoint.ReconcileOptions{Previous: &endpoint.Reconciliation{State: m.state}})
+			if err != nil || result.Action != endpoint.ActionConfirm {
+				t.Fatalf("got %q and the error %v, want a confirmation", result.Action, err)
+			}
+			m.state = result.State
+			time.Sleep(time.Second)
+		}
+		m.mustSettle()
+		m.WantDisconnected(t)
 	})
 }

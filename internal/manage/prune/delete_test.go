@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
@@ -111,6 +112,25 @@ func TestStoppedDeletion(t *testing.T) {
 		})
 	}
 	cases.Run()
+}
+
+// Azure accepts the deletion, and then throttles requests until after the deadline. The ownership tags are gone, so
+// no later run could delete the registration.
+func TestThrottlingDoesNotAbandonAStartedDeletion(t *testing.T) {
+	hook := new(deletionHook)
+	testWithPolicy(t, hook, func(f fixture) {
+		f.connect(f.spec("old"))
+		targets := f.plan(f.onlyKept()).Targets
+		hook.first = func() {
+			f.check(f.Simulator.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodGet, Status: http.StatusTooManyRequests, RetryAfter: 20 * time.Minute}))
+		}
+		ctx, cancel := context.WithTimeout(clientext.WatchPauses(f.Context(), f.Client), 19*time.Minute)
+		defer cancel()
+		for _, err := range f.fleet.Delete(ctx, targets, nil) {
+			f.check(err)
+		}
+		f.wantNothingLeft()
+	})
 }
 
 func orNever(d time.Duration) time.Duration {

@@ -3,6 +3,7 @@ package prune_test
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,8 +11,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/bulk"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
@@ -27,10 +31,18 @@ type fixture struct {
 	fleet prune.Fleet
 }
 
-func test(t *testing.T, run func(fixture)) {
+func test(t *testing.T, run func(fixture)) { testWithOptions(t, nil, run) }
+
+func testWithPolicy(t *testing.T, p policy.Policy, run func(fixture)) {
+	options := new(endpointtest.Options)
+	options.ClientOptions.PerCallPolicies = []policy.Policy{p}
+	testWithOptions(t, options, run)
+}
+
+func testWithOptions(t *testing.T, options *endpointtest.Options, run func(fixture)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := endpointtest.ForTest(t, nil)
+		c := endpointtest.ForTest(t, options)
 		run(fixture{t, c, prune.Fleet{Name: "shop", Client: c.Client}})
 	})
 }
@@ -77,6 +89,13 @@ func (f fixture) pruneTo(scope prune.Scope) {
 	now := f.Simulator.Snapshot()
 	if len(now.PrivateEndpoints) != 1 || len(now.Connections) != 1 || !strings.HasSuffix(now.PrivateEndpoints[0].ID, "/kept") {
 		f.Errorf("got endpoints %+v and registrations %+v, want only kept", now.PrivateEndpoints, now.Connections)
+	}
+}
+
+func (f fixture) wantNothingLeft() {
+	f.Helper()
+	if now := f.Simulator.Snapshot(); len(now.PrivateEndpoints) != 0 || len(now.Connections) != 0 {
+		f.Errorf("got endpoints %+v and registrations %+v, want none", now.PrivateEndpoints, now.Connections)
 	}
 }
 
@@ -190,6 +209,45 @@ func TestEndpointThatChangesHandsAfterThePlan(t *testing.T) {
 		}
 		if now := f.Simulator.Snapshot(); len(targets) != 2 || len(now.PrivateEndpoints) != 2 || len(now.Connections) != 2 {
 			f.Errorf("got targets %+v and endpoints %+v, want two of each", targets, now.PrivateEndpoints)
+		}
+	})
+}
+
+// emptyLists removes all private endpoints from Azure's lists.
+type emptyLists struct{}
+
+func (emptyLists) Do(req *policy.Request) (*http.Response, error) {
+	resp, err := req.Next()
+	if err == nil && strings.HasSuffix(req.Raw().URL.Path, "/privateEndpoints") {
+		resp.Body, resp.ContentLength = io.NopCloser(strings.NewReader(`{"value":[]}`)), -1
+	}
+	return resp, err
+}
+
+func TestDeleteListedFindsAnEndpointThatNeitherCloudLists(t *testing.T) {
+	testWithPolicy(t, emptyLists{}, func(f fixture) {
+		f.addTagged(f.Spec, simulator.EndpointStateCreating, "shop", f.Spec.NodeGroup.Cluster)
+		plan := f.plan(prune.Scope{Listed: []endpoint.Spec{f.Spec}, DeleteListed: true})
+		for _, err := range f.fleet.Delete(f.Context(), plan.Targets, nil) {
+			f.check(err)
+		}
+		f.wantNothingLeft()
+	})
+}
+
+// The role covers the fleet's resource groups, but not their subscription.
+func TestDeniedListOfASubscriptionHidesNoMember(t *testing.T) {
+	test(t, func(f fixture) {
+		f.addTagged(f.Spec, simulator.EndpointStateActive, "shop", f.Spec.NodeGroup.Cluster)
+		specs := []endpoint.Spec{f.Spec}
+		for i := range bulk.MinGroupsToListSubscription {
+			spec := f.Spec
+			spec.EndpointID.ResourceGroupName = fmt.Sprint("team-", i)
+			specs = append(specs, spec)
+		}
+		f.check(f.Simulator.InjectFault(simulator.Fault{Path: "/subscriptions/*/providers/**", Status: http.StatusForbidden, Code: "AuthorizationFailed", Times: -1}))
+		if m := f.fleet.Members(f.Context(), specs)[0]; m.Err != nil || m.Owner() != "shop" {
+			f.Errorf("got the endpoint %+v and the error %v, want the fleet's endpoint", m.Existing, m.Err)
 		}
 	})
 }
