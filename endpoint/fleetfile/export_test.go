@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
@@ -74,5 +75,59 @@ func TestExportOmitsWithoutACallback(t *testing.T) {
 		file, err := fleetfile.Export(f.Context(), f.Client, nil)
 		f.check(err)
 		f.equal(0, len(file.Endpoints))
+	})
+}
+
+// The endpoint works at one cluster, and its predecessor has left a FAILED registration at the other.
+func TestExportOfAnEndpointWithTwoRegistrations(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		old, current string // clusters, which are listed in the order of their IDs
+		denied       string // a path pattern
+		exported     string // the cluster in the file
+		err          error
+	}{
+		"old one first":             {old: "1", current: "2", exported: "2"},
+		"old one last":              {old: "2", current: "1", exported: "1"},
+		"unreadable, old one first": {old: "1", current: "2", denied: "/subscriptions/**", err: endpoint.ErrPermission},
+		"unreadable, old one last":  {old: "2", current: "1", denied: "/subscriptions/**", err: endpoint.ErrPermission},
+		"unreadable service":        {old: "1", current: "2", denied: "clusters/2/**/privateLinkService", err: endpoint.ErrPermission},
+		"unreadable old service":    {old: "2", current: "1", denied: "clusters/2/**/privateLinkService", exported: "1", err: endpoint.ErrPermission},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test(t, simulator.Options{}, func(f fixture) {
+				f.Simulator.AddCluster(simulator.Cluster{ID: "1"})
+				f.Simulator.AddCluster(simulator.Cluster{ID: "2"})
+				id := f.Spec.ID()
+				_, err := f.Simulator.AddEndpoint(simulator.Endpoint{Name: id.Name, SubnetID: f.Spec.SubnetID.String(), ClusterID: tt.old, State: simulator.EndpointStateFailed})
+				f.check(err)
+				_, err = f.Azure.BeginDeletePrivateEndpoint(f.Context(), id, nil)
+				f.check(err)
+				time.Sleep(time.Hour)
+				f.addOwned(id.Name, "", tt.current)
+				if tt.denied != "" {
+					f.check(f.Simulator.InjectFault(simulator.Fault{Path: tt.denied, Status: 403, Code: "AuthorizationFailed", Times: -1}))
+				}
+				file, err := fleetfile.Export(f.Context(), f.Client, &fleetfile.ExportOptions{
+					ListOptions: endpoint.ListOptions{ClusterIDs: []string{"1", "2"}},
+					Omitted:     func(privatelink.PrivateEndpointID) { f.Error("the endpoint was reported as not connected") },
+				})
+				if !errors.Is(err, tt.err) {
+					f.Errorf("got %v, want %v", err, tt.err)
+				}
+				f.equal(tt.exported, file.Defaults.Cluster)
+			})
+		})
+	}
+}
+
+func TestExportKeepsTheResourceGroupOfASubnet(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		f.Simulator.AddResourceGroup("apps", "eastus2")
+		_, err := f.Simulator.AddEndpoint(simulator.Endpoint{Name: "a", ResourceGroup: "apps", SubnetID: f.Spec.SubnetID.String()})
+		f.check(err)
+		file, err := fleetfile.Export(f.Context(), f.Client, nil)
+		f.check(err)
+		f.equal(f.Spec.SubnetID.String(), file.Endpoints[0].Subnet)
 	})
 }

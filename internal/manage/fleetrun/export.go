@@ -22,7 +22,7 @@ func Export(listed []endpoint.Listed) (specs []endpoint.Spec, omitted []privatel
 		switch id := l.Endpoint.Snapshot().ID; {
 		case connected(l):
 			specs = append(specs, l.Endpoint.FullSpec())
-		case l.Err != nil && l.Endpoint.Status() == endpoint.StatusActive:
+		case mayBeConnected(l):
 			problems.Add(fleetdoc.Unlisted(id), l.Err)
 		default:
 			omitted = append(omitted, id)
@@ -38,7 +38,7 @@ func byEndpoint(listed []endpoint.Listed) map[string]endpoint.Listed {
 		id := l.Endpoint.Snapshot().ID
 		switch other, seen := best[inventory.Key(id)]; {
 		case id.Name == "":
-		case !seen, connected(l), !connected(other) && l.Err != nil:
+		case !seen, connected(l), !mayBeConnected(other) && l.Err != nil:
 			best[inventory.Key(id)] = l
 		}
 	}
@@ -49,6 +49,11 @@ func byEndpoint(listed []endpoint.Listed) map[string]endpoint.Listed {
 func connected(l endpoint.Listed) bool {
 	l.Service.ClusterState = tidbcloud.ClusterStateActive
 	return l.Err == nil && endpoint.StateOf(l.Service, l.Endpoint.Snapshot()) == endpoint.StateActive
+}
+
+// mayBeConnected is like connected, but includes an ACTIVE registration whose private endpoint could not be read.
+func mayBeConnected(l endpoint.Listed) bool {
+	return connected(l) || l.Err != nil && l.Endpoint.Status() == endpoint.StatusActive
 }
 
 // FileOf returns a fleet file for specs. Locations that all specs share become defaults.
