@@ -83,7 +83,8 @@ func Existing(ctx context.Context, s *session.Session, n locate.Names, text stri
 	}
 	e, err := s.Get(ctx, spec)
 	if Missing(e, err) {
-		err = cmp.Or(registeredElsewhere(ctx, s, spec), explainDiscarded(s, err))
+		found := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
+		err = cmp.Or(found.registeredElsewhere(spec), explainDiscarded(s, err))
 	}
 	return e, err
 }

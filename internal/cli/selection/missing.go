@@ -23,7 +23,7 @@ func ExplainMissing(ctx context.Context, s *session.Session, spec endpoint.Spec,
 	ctx, cancel := optionalSearch(ctx)
 	defer cancel()
 	var remedy string
-	switch others := elsewhere(ctx, s, spec); {
+	switch others := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID).elsewhere(spec); {
 	case len(others) > 0:
 		remedy = "the cluster has an endpoint of this name in another resource group. If you meant that endpoint, pass its resource ID: " + strings.Join(others, " or ")
 	case s.DiscardsState:
@@ -49,17 +49,16 @@ func explainDiscarded(s *session.Session, err error) error {
 }
 
 // registeredElsewhere returns an error if the node group has the name of a missing endpoint in another resource group.
-func registeredElsewhere(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
-	if others := elsewhere(ctx, s, spec); len(others) > 0 {
+func (f namesakes) registeredElsewhere(spec endpoint.Spec) error {
+	if others := f.elsewhere(spec); len(others) > 0 {
 		return notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
 	}
 	return nil
 }
 
 // elsewhere returns the IDs of the node group's endpoints that have the name of a missing endpoint.
-func elsewhere(ctx context.Context, s *session.Session, spec endpoint.Spec) []string {
-	found := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
-	if others := found.matching(spec); found.tidbErr == nil && !containsID(others, spec.EndpointID) {
+func (f namesakes) elsewhere(spec endpoint.Spec) []string {
+	if others := f.matching(spec); f.tidbErr == nil && !containsID(others, spec.EndpointID) {
 		return others
 	}
 	return nil

@@ -1,6 +1,7 @@
 package selection
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,7 +39,8 @@ func findRegistration(ctx context.Context, s *session.Session, n locate.Names, t
 	case !Missing(found, err):
 		return found, err
 	case locate.NameAlone(text):
-		if err := registeredElsewhere(ctx, s, spec); err != nil {
+		named := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
+		if err := cmp.Or(named.tidbErr, named.registeredElsewhere(spec)); err != nil {
 			return found, err
 		}
 	}
