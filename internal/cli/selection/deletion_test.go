@@ -100,6 +100,10 @@ func TestDeletionBySearch(t *testing.T) {
 			situation{endpoints: have(working("a")), fault: unavailable("OLAP/privateEndpointConnections")},
 			fails(searchFailed),
 		},
+		"unknown node groups": {
+			situation{endpoints: have(working("a"), atOtherNodeGroup("b")), fault: afterReads(1, unavailable("clusters/1"))},
+			fails(searchFailed),
+		},
 		"disconnected namesake": {
 			situation{endpoints: have(working("a"), disconnected("b"))},
 			fails("may belong to a deleted node group or cluster"),
@@ -221,6 +225,10 @@ func TestDeletionAtAKnownLocation(t *testing.T) {
 			situation{endpoints: have(working("network"), unregistered("a")), defaults: subnetAndGroupA, fault: denied("privateEndpoints")},
 			fails("your profile selects resource group a", groupIgnored),
 		},
+		"overridden resource group is denied": {
+			situation{endpoints: have(working("network")), defaults: subnetAndGroupA, fault: denied("ID_A")},
+			selects("network", groupIgnored, "cannot list subscription"),
+		},
 		"subnet overrides the subscription": {
 			situation{endpoints: have(working("far")), defaults: farSubnet},
 			selects("far"),
@@ -245,6 +253,10 @@ func TestDeletionAtAKnownLocation(t *testing.T) {
 			situation{endpoints: have(working("far")), defaults: farSubnet, fault: unavailable("/subscriptions/SUB/**")},
 			fails(searchFailed),
 		},
+		"overridden subscription is not found": {
+			situation{endpoints: have(working("far"), unregistered("a")), defaults: farSubnet, fault: simulator.Fault{Path: "/subscriptions/SUB/**", Status: 404, Code: "ResourceNotFound", Times: -1}},
+			fails(searchFailed),
+		},
 		"overridden subscription while TiDB Cloud is unavailable": {
 			situation{endpoints: have(working("far")), defaults: farSubnet, fault: unavailable("privateEndpointConnections")},
 			fails(searchFailed),
@@ -259,6 +271,15 @@ func TestDeletionAtAKnownLocation(t *testing.T) {
 			f.want(test.want, d.Spec.EndpointID.ResourceGroupName, err)
 		})
 	}
+}
+
+func TestDeletionWithARoleThatCannotList(t *testing.T) {
+	s := situation{endpoints: have(working("network"), unregistered("a")), defaults: subnetAndGroupA, fault: denied("privateEndpoints")}
+	s.run(t, "overridden resource group is unavailable", func(f *fixture) {
+		f.check(f.clouds.Simulator.InjectFault(unavailable(f.placeholders.Replace("ID_A"))))
+		d, err := f.findDeletion()
+		f.want(fails(searchFailed, groupIgnored), d.Spec.EndpointID.ResourceGroupName, err)
+	})
 }
 
 func TestDeletionAtAClusterInAnotherProject(t *testing.T) {

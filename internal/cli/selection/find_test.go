@@ -2,6 +2,7 @@ package selection_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
@@ -134,4 +135,18 @@ func TestFindOrNew(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The registration disappears while the response to the first search is delayed.
+func TestReplacementRequiresBothSearchesToAgree(t *testing.T) {
+	s := situation{endpoints: have(working("b")), properties: locate.Properties{MaxReplacements: 1}}
+	s.run(t, "deleted registration", func(f *fixture) {
+		c := f.clouds.Simulator.Snapshot().Connections[0]
+		f.check(f.clouds.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "privateEndpointConnections", Delay: 30 * time.Second}))
+		_, err := f.clouds.TiDB.BeginDeletePrivateEndpointConnection(f.Context(), c.ClusterID, c.NodeGroupID, c.ID, nil)
+		f.check(err)
+		time.Sleep(50 * time.Second)
+		spec, err := selection.FindOrNew(f.Context(), f.session, f.flags, f.properties, f.argument)
+		f.want(fails("which --max-replacements could delete"), spec.EndpointID.ResourceGroupName, err)
+	})
 }

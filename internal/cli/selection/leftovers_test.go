@@ -35,6 +35,14 @@ func TestLeftoversOfAMissingEndpoint(t *testing.T) {
 			situation{endpoints: have(atOtherNodeGroup("b")), defaults: inGroupA},
 			selects("a", "--cluster 1"), true,
 		},
+		"mistyped node group": {
+			situation{endpoints: have(working("b")), defaults: inGroupA, flags: locate.Names{NodeGroup: "7"}},
+			selects("a", "did not find cluster 1 or its node group", "--cluster 1"), true,
+		},
+		"registered elsewhere, with a namesake in Azure": {
+			situation{endpoints: have(unregistered("b"), simulator.Endpoint{ResourceGroup: "a", ClusterID: "2", State: simulator.EndpointStateGone}), argument: "ID_A"},
+			selects("a", "--cluster 2", "which is in another resource group"), true,
+		},
 		"another resource group": {
 			situation{endpoints: have(working("b")), defaults: inGroupA, flags: locate.Names{ResourceGroup: "a"}},
 			selects("a", "the cluster's endpoint in another resource group"), true,
@@ -93,6 +101,10 @@ func TestRemaining(t *testing.T) {
 		"old registration":     {endpoints: have(atOtherCluster("a")), unregistered: true, warnings: []string{"is still registered at another"}},
 		"registration remains": {endpoints: have(working("a")), warnings: []string{"still lists a registration"}, inDoubt: true},
 		"registered elsewhere": {endpoints: have(atOtherNodeGroup("a")), warnings: []string{"registered at another node group"}, inDoubt: true},
+		"registration remains and Azure is unlisted": {
+			endpoints: have(working("a")), fault: denied("privateEndpoints"), inDoubt: true,
+			warnings: []string{"could not be searched", "still lists a registration"},
+		},
 		"second search fails": {
 			endpoints: have(atOtherNodeGroup("b")), fault: unavailable("/v1beta1/**"), inDoubt: true,
 			warnings: []string{"the selected node group could not", "other clusters could not", "node groups of cluster 1 could not", "may target another service", "registered at another node group"},
