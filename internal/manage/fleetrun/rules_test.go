@@ -147,6 +147,7 @@ func TestCheckAmbiguity(t *testing.T) {
 	for name, test := range map[string]struct {
 		entry                     fleetdoc.Entry // of the endpoint a, by default in resource group network at cluster 1
 		targets                   []prune.Target
+		clusters                  []string // a name has selected cluster 2 in another project
 		kept                      int
 		allClusters, otherProject bool
 		want                      string
@@ -162,13 +163,17 @@ func TestCheckAmbiguity(t *testing.T) {
 		"explicit cluster":             {targets: atOtherCluster, entry: fleetdoc.Entry{Cluster: "1"}},
 		"another project":              {targets: []prune.Target{old}, entry: fleetdoc.Entry{Cluster: "1"}, otherProject: true, want: wrongCluster},
 		"another project, owned entry": {targets: []prune.Target{old}, entry: fleetdoc.Entry{Cluster: "1"}, otherProject: true, kept: 1},
+
+		"listed cluster":                     {clusters: []string{"2"}, targets: []prune.Target{old}, want: wrongCluster},
+		"listed cluster, owned entry":        {clusters: []string{"2"}, targets: []prune.Target{old}, kept: 1},
+		"listed cluster, endpoint elsewhere": {clusters: []string{"2"}, targets: atOtherCluster, entry: fleetdoc.Entry{Cluster: "1"}, kept: 1, want: wrongCluster},
 	} {
 		test.entry.Endpoint = "a"
 		r := Run{
-			file:           &fleetdoc.File{Name: "shop", Endpoints: []fleetdoc.Entry{test.entry}},
+			file:           &fleetdoc.File{Name: "shop", Clusters: test.clusters, Endpoints: []fleetdoc.Entry{test.entry}},
 			options:        Options{Prune: true, AllClusters: test.allClusters, Defaults: locate.Defaults{Cluster: "1", Subnet: ourSubnet}},
 			deletions:      prune.Plan{Targets: test.targets, Kept: test.kept},
-			namedElsewhere: map[string]bool{"1": test.otherProject},
+			namedElsewhere: map[string]bool{"1": test.otherProject, "2": true},
 		}
 		specs, err := r.options.Specs(r.file)
 		if err != nil {
