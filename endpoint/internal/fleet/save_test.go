@@ -37,6 +37,33 @@ func TestSavedFleetIsRefused(t *testing.T) {
 	}
 }
 
+// Taking other data for an empty fleet would forget every member.
+func TestOtherJSONDoesNotEmptyAFleet(t *testing.T) {
+	t.Parallel()
+	fleet := new(endpoint.Fleet)
+	fixture.Check(t, fleet.Set(fixture.New(t, fixture.Options{}).Spec))
+	if err := json.Unmarshal([]byte(`{}`), fleet); endpoint.CodeOf(err) != endpoint.CodeInvalidArgument || fleet.Len() != 1 {
+		t.Errorf("got %v and %d members, want an invalid argument and 1 member", err, fleet.Len())
+	}
+}
+
+// The decoder counts the members of a state that has 50,000 commas. Tags supply them faster than members would.
+func TestLargeStateLoads(t *testing.T) {
+	t.Parallel()
+	specs, tags := fixture.New(t, fixture.Options{}).Specs(5), map[string]string{}
+	for i := range 40 {
+		tags[fmt.Sprint("tag", i)] = strings.Repeat(",", 250)
+	}
+	fleet := new(endpoint.Fleet)
+	for _, spec := range specs {
+		spec.Tags = tags
+		fixture.Check(t, fleet.Set(spec))
+	}
+	if got := fixture.Reloaded(t, fleet).Len(); got != len(specs) {
+		t.Errorf("got %d members, want %d", got, len(specs))
+	}
+}
+
 // Whatever stands in a file, it is refused, or the fleet can be shown, stepped and saved again.
 func FuzzSavedFleet(f *testing.F) {
 	w := fixture.New(f, fixture.Options{})
