@@ -204,6 +204,9 @@ func newError(op, resource string, err error) error {
 		found = "the operation failed: " + failure.Clip(pipeline.OneLine(cmp.Or(reply.ErrorCode, body.Status)), 200)
 	}
 	cause := failure.Mark(sentinel, err)
+	if advice == "" {
+		cause, advice = failure.Mark(failure.ErrUnexplained, cause), remedyForUnknownCause(reply, body)
+	}
 	if isPage || temporary(reply, body) {
 		cause = failure.Mark(ErrTemporary, cause)
 	}

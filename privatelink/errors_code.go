@@ -51,8 +51,8 @@ func codeOfAzure(code string) failure.Code {
 		return failure.CodeDenyAssignment
 	case "ReadOnlyDisabledSubscription", "DisabledSubscription", "SubscriptionDisabled":
 		return failure.CodeSubscriptionDisabled
-	case "MissingSubscriptionRegistration":
-		return failure.CodeProviderNotRegistered
+	case "MissingSubscriptionRegistration", "SubscriptionNotRegistered", "Subscription Not Registered", "MissingRegistrationForResourceProvider":
+		return failure.CodeProviderNotRegistered // azcore registers the provider after each of these codes
 	case "NoRegisteredProviderFound", "InvalidApiVersionParameter", "InvalidResourceType":
 		return failure.CodeAPIVersionUnsupported
 	case "RetryableErrorDueToAnotherOperation", "AnotherOperationInProgress", "ReferencedResourceNotProvisioned", "CanceledAndSupersededDueToAnotherOperation":

@@ -14,7 +14,7 @@ import (
 )
 
 // remedy returns what to do about an error reply: by its code, else by the first known code
-// among its details, else by its status.
+// among its details, else by its status. It returns "" if none of them shows the cause.
 func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	if reply.StatusCode == http.StatusUnauthorized && reply.ErrorCode == "RequestDisallowedByAzure" {
 		return remedyMFA
@@ -25,11 +25,11 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	if reply.StatusCode == http.StatusTooManyRequests && !pipeline.ResourceBusy(reply) {
 		return remedyForThrottling(reply.RawResponse)
 	}
-	if text := cmp.Or(remedyForDenial(reply, reply.ErrorCode, body), remedyByCode(reply.ErrorCode)); text != "" {
+	if text := cmp.Or(remedyForDenial(reply, reply.ErrorCode, body), remedyByCode(reply.ErrorCode), remedyByMessage(body.Message)); text != "" {
 		return text
 	}
 	for _, detail := range body.Details {
-		if text := cmp.Or(remedyForDenial(reply, detail.Code, detail), remedyByCode(detail.Code)); text != "" {
+		if text := cmp.Or(remedyForDenial(reply, detail.Code, detail), remedyByCode(detail.Code), remedyByMessage(detail.Message)); text != "" {
 			return text
 		}
 	}
@@ -40,11 +40,6 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 		return remedyLimit
 	}
 	switch reply.StatusCode {
-	case http.StatusOK, http.StatusCreated, http.StatusAccepted:
-		if temporary(reply, body) {
-			return "try again; if the operation keeps failing, check the resource group's activity log. If a creation or an update failed, delete and re-create the endpoint"
-		}
-		return "fix the reported problem; the resource group's activity log may have more details. If a creation or an update failed, delete and re-create the endpoint"
 	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
 		return "the client does not follow redirects; use the direct URL of Azure Resource Manager[ in {privatelink.ClientOptions.Cloud}]"
 	case http.StatusUnauthorized:
@@ -59,8 +54,28 @@ func remedy(reply *azcore.ResponseError, body errorBody) failure.Advice {
 	case http.StatusPreconditionFailed:
 		return remedyConflict
 	}
+	return ""
+}
+
+// remedyForUnknownCause returns the general advice for a failed operation or a server error, and otherwise "".
+func remedyForUnknownCause(reply *azcore.ResponseError, body errorBody) failure.Advice {
+	switch reply.StatusCode {
+	case http.StatusOK, http.StatusCreated, http.StatusAccepted:
+		if temporary(reply, body) {
+			return "try again; if the operation keeps failing, check the resource group's activity log. If a creation or an update failed, delete and re-create the endpoint"
+		}
+		return "fix the reported problem; the resource group's activity log may have more details. If a creation or an update failed, delete and re-create the endpoint"
+	}
 	if reply.StatusCode >= 500 {
 		return "try again later"
+	}
+	return ""
+}
+
+// remedyByMessage returns the remedy for an error of which only the message is known (reported), or "".
+func remedyByMessage(message string) failure.Advice {
+	if strings.Contains(message, "contains custom NIC name") {
+		return "choose another name for the network interface. If the name belonged to an endpoint that was just deleted, try again in 10 minutes"
 	}
 	return ""
 }
@@ -132,6 +147,10 @@ func remedyByCode(code string) failure.Advice {
 		return "no role overrides a deny assignment. Find the deployment stack or managed application that created the assignment. Ask its owner to make the change for you or to exclude your identity from the deny settings"
 	case failure.CodeSubscriptionDisabled:
 		return "reactivate the subscription on its page in the Azure portal, or use another subscription"
+	case failure.CodeProviderNotRegistered:
+		return remedyRegister
+	case failure.CodeOperationInProgress:
+		return "wait for the operation in progress on this resource or a related resource to finish, then try again"
 	case failure.CodeAPIVersionUnsupported:
 		return "in Go, set APIVersion in the client options to one of the Microsoft.Network versions listed in the error. If the error does not list your region, use a region that supports private endpoints"
 	}
@@ -177,14 +196,10 @@ func remedyByCode(code string) failure.Advice {
 		return "check whether the endpoint exists. If it does not, wait and try again. Azure can reserve the name for 20 minutes or more after a deletion, or another request may be creating the endpoint"
 	case "PreconditionFailed", "PreconditionFailedEtagMismatch":
 		return remedyConflict
-	case "AnotherOperationInProgress", "RetryableErrorDueToAnotherOperation", "ReferencedResourceNotProvisioned":
-		return "wait for the operation in progress on this resource or a related resource to finish, then try again"
 
 	// Who may do it.
 	case "InvalidAuthenticationTokenTenant": // assumed
 		return "use a credential from the tenant that owns the subscription"
-	case "MissingSubscriptionRegistration":
-		return remedyRegister
 	case "ScopeLocked":
 		return remedyLocked
 	case "TooManyRequests", "SubscriptionRequestsThrottled":

@@ -10,6 +10,9 @@ import (
 // timeout may never be enough.
 var ErrUnconfirmed = errors.New("not confirmed")
 
+// ErrUnexplained marks a response of Azure that has no known cause, so that a caller can suggest a likely one.
+var ErrUnexplained = errors.New("no known cause")
+
 // AlsoMatching returns an error with the text and the code of err that also matches other.
 func AlsoMatching(err, other error) error {
 	marks := errors.Join(CodeOf(err), other)

@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -35,7 +34,7 @@ func (r *Run) explainCreation(ctx context.Context, err error) error {
 	case errs.NameTaken(err):
 		explained.Found += "; no private endpoint with this name was found, but Azure may keep the name of a deleted private endpoint for 20 minutes or more"
 		explained.Remedy = "wait, then try again, or use another name"
-	case r.spec.PrivateIPAddress != "" && !hasOtherCause(err):
+	case r.spec.PrivateIPAddress != "" && errors.Is(err, failure.ErrUnexplained):
 		return failure.Advise(&explained, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(azure.Remedy, azure.Advice), errs.RemedyStaticAddress}))
 	}
 	return &explained
@@ -71,13 +70,4 @@ func (r *Run) securityGroupsShown(ctx context.Context) bool {
 		}
 	}
 	return true
-}
-
-// hasOtherCause reports whether the error for a creation shows that support for static IP addresses is not the problem.
-func hasOtherCause(err error) bool {
-	causes := []error{
-		failure.ErrAuthentication, failure.ErrRateLimited, failure.ErrNotFound, failure.ErrLocked,
-		failure.CodePermissionDenied, failure.CodeAddressInUse, failure.CodeSubnetFull, failure.CodeOperationInProgress,
-	}
-	return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }

@@ -137,6 +137,8 @@ func TestUnexplainedPreflightResponseStopsNoCreation(t *testing.T) {
 	}
 }
 
+const subnetDelegated = "PrivateEndpointCreationNotAllowedAsSubnetIsDelegated"
+
 func TestRemedyForAStaticAddress(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -146,6 +148,9 @@ func TestRemedyForAStaticAddress(t *testing.T) {
 	}{
 		"unknown code":     {creationFault(400, "Unknown", time.Hour), "10.0.0.9", true},
 		"failed operation": {simulator.Fault{Method: http.MethodPut, Later: true, Code: "Unknown", Times: -1}, "10.0.0.9", true},
+		"server error":     {creationFault(500, "InternalServerError", time.Hour), "10.0.0.9", true},
+		"policy":           {creationFault(403, "RequestDisallowedByPolicy", time.Hour), "10.0.0.9", false},
+		"delegated subnet": {creationFault(400, subnetDelegated, time.Hour), "10.0.0.9", false},
 		"missing role":     {creationFault(403, "AuthorizationFailed", time.Hour), "10.0.0.9", false},
 		"dynamic address":  {creationFault(400, "Unknown", time.Hour), "", false},
 	} {
@@ -157,6 +162,62 @@ func TestRemedyForAStaticAddress(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestExplainedOperationDoesNotBlameAStaticAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Spec.PrivateIPAddress = "10.0.0.9"
+		fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Method: http.MethodPut, Later: true, Code: subnetDelegated, Times: -1}))
+		const remedy = "; use a subnet that is not delegated to a service"
+		if _, err := w.Client.Connect(t.Context(), w.Spec, nil); err == nil || !strings.HasSuffix(err.Error(), remedy) {
+			t.Errorf("got %v, want only the remedy %q", err, remedy)
+		}
+	})
+}
+
+func TestRemedyForAnInterfaceNameInUse(t *testing.T) {
+	t.Parallel()
+	const remedy = "; choose another name for the network interface. If the name belonged to an endpoint that was just deleted, try again in 10 minutes"
+	eachCreator(t, "static address", func(t *testing.T, w *fixture.Clouds, create func() error) {
+		w.Spec.CustomNetworkInterfaceName = "orders-nic"
+		first := w.Spec
+		first.EndpointID.Name = "first"
+		_, err := w.Client.Connect(t.Context(), first, nil)
+		fixture.Check(t, err)
+
+		w.Spec.PrivateIPAddress = "10.0.0.9"
+		start := time.Now()
+		if err := create(); endpoint.CodeOf(err) != endpoint.CodeRequestRejected || !strings.HasSuffix(err.Error(), remedy) {
+			t.Errorf("got %v, want RequestRejected with the remedy %q", err, remedy)
+		}
+		if took := time.Since(start); took > 15*time.Second {
+			t.Errorf("failed after %v, want no wait for the name", took)
+		}
+		w.Spec.CustomNetworkInterfaceName = "another-nic"
+		fixture.Check(t, create())
+	})
+}
+
+func TestEveryRegistrationErrorKeepsItsCause(t *testing.T) {
+	t.Parallel()
+	for _, code := range []string{"SubscriptionNotRegistered", "Subscription Not Registered", "MissingRegistrationForResourceProvider"} {
+		eachCreator(t, code, func(t *testing.T, w *fixture.Clouds, create func() error) {
+			fixture.Check(t, w.Sim.InjectFault(creationFault(409, code, time.Hour)))
+			err := create()
+			if endpoint.CodeOf(err) != endpoint.CodeProviderNotRegistered {
+				t.Fatalf("got %v with the code %q, want ProviderNotRegistered", err, endpoint.CodeOf(err))
+			}
+			if text := err.Error(); !strings.Contains(text, "409 "+code) || !strings.Contains(text, "az provider register") {
+				t.Errorf("got %v, want Azure's response and the command that registers the provider", err)
+			}
+		})
+	}
+	eachCreator(t, "brief", func(t *testing.T, w *fixture.Clouds, create func() error) {
+		fixture.Check(t, w.Sim.InjectFault(creationFault(409, "SubscriptionNotRegistered", time.Minute)))
+		fixture.Check(t, create())
+	})
 }
 
 func TestDenialSuggestsARoleForTheWholeCall(t *testing.T) {

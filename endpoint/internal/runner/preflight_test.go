@@ -57,3 +57,17 @@ func TestAnyAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestRemedyForAnAddressOffersOnlyIPv4(t *testing.T) {
+	t.Parallel()
+	const omit = ", or omit the address to let Azure choose"
+	for prefixes, want := range map[string]string{
+		"10.0.0.0/24":                       "specify a free IP address in 10.0.0.0/24" + omit,
+		"fd00::/64 10.0.0.0/24 10.1.0.0/24": "specify a free IP address in 10.0.0.0/24 or 10.1.0.0/24" + omit,
+		"fd00::/64":                         "specify a subnet that has an IPv4 range",
+	} {
+		if got := remedyForAddress(strings.Fields(prefixes)).In(nil); got != want {
+			t.Errorf("%s: got %q, want %q", prefixes, got, want)
+		}
+	}
+}
