@@ -35,7 +35,8 @@ type digestPolicy struct {
 	sessions map[string]*digestSession // by host, because a nonce is valid only on the server that issued it
 }
 
-// digestSession is a challenge and the number of requests signed for it.
+// digestSession is a challenge and the number of requests signed for it. Concurrent requests share
+// a session, so the service must accept their counts in any order (assumed).
 type digestSession struct {
 	challenge *digest.Challenge
 	count     atomic.Int64

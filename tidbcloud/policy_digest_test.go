@@ -20,7 +20,7 @@ import (
 )
 
 // gate asks for HTTP Digest before it lets a request through to a script. Like
-// the real service it sends a fresh nonce with each 401, and takes each nonce
+// the simulator it sends a fresh nonce with each 401, and takes each nonce
 // count once, in any order.
 type gate struct {
 	*script

@@ -20,6 +20,7 @@ import (
 // accounts are clients of both clouds that send through one transport.
 type accounts struct {
 	credential azcore.TokenCredential
+	transport  policy.Transporter
 	arm        *arm.Client
 	azure      *privatelink.Client
 	stranger   *arm.Client // its access token is invalid
@@ -72,7 +73,7 @@ func (s *settings) signIn() (azcore.TokenCredential, error) {
 func (s *settings) open(credential azcore.TokenCredential, transport policy.Transporter) (*accounts, error) {
 	options := azcore.ClientOptions{Cloud: s.cloudOptions(), Transport: transport}
 	managed := &arm.ClientOptions{ClientOptions: options, DisableRPRegistration: true}
-	a := &accounts{credential: credential}
+	a := &accounts{credential: credential, transport: transport}
 	var err error
 	if a.arm, err = arm.NewClient(moduleName, moduleVersion, credential, managed); err != nil {
 		return nil, err
