@@ -20,8 +20,3 @@ func (k *Kernel) Lasting(d time.Duration) time.Duration {
 func (k *Kernel) FromClients(d time.Duration) time.Duration {
 	return time.Duration(min(float64(d)*max(k.Speed, 1), math.MaxInt64/2))
 }
-
-// ForClients returns the time that passes for the clients in d of simulated time.
-func (k *Kernel) ForClients(d time.Duration) time.Duration {
-	return time.Duration(float64(d) / max(k.Speed, 1))
-}
