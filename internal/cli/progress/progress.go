@@ -86,6 +86,8 @@ func (p *Display) Paused(pause pipeline.Pause) { p.Print("retry", pause.String()
 // times of TiDB Cloud are documented, and those of Azure are recorded.
 func (p *Display) expectedWait(e endpoint.Event) string {
 	switch {
+	case e.Step == endpoint.StepConfirm && strings.Contains(e.Message, " PrivateEndpointAlreadyExists"):
+		return "retrying for up to 30 minutes"
 	case e.Step == endpoint.StepConfirm && p.FullConfirmation:
 		return "takes 2 minutes"
 	case e.Step == endpoint.StepConfirm:

@@ -3,6 +3,7 @@ package statuscmd
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -62,6 +63,9 @@ in the default project first, and then in the other projects that your API key c
 			}
 			defaultProject := !allProjects && project == ""
 			all, err := list(ctx)
+			if looksLikeName := strings.Trim(project, "0123456789") != ""; looksLikeName && len(all) == 0 {
+				s.Warn("--project takes a project's ID, not its name; to list the clusters of every project, use --all-projects instead")
+			}
 			var denied *failure.Error
 			if defaultProject && errors.Is(err, failure.ErrPermission) && errors.As(err, &denied) {
 				denied.Remedy = "the API key may not have a role in the default project. To list the clusters of every project that it can see, add --all-projects"
