@@ -158,7 +158,87 @@ func TestFleetNamesTheEntriesOfEachCause(t *testing.T) {
 			s.wantTimes(result, want)
 			s.wantTimes(result, map[string]int{`"search"`: 0})
 		}
-		s.wantTimes(s.piped(applyFleet).log, map[string]int{"is in japaneast": 1, "specify a subnet": 1})
+		progress, list, _ := strings.Cut(s.piped(applyFleet).log, "Error: failed to connect 5 of 6 endpoints\n")
+		s.wantTimes(progress, map[string]int{"is in japaneast": 1, "specify a subnet": 1})
+		s.wantTimes(list, want)
+		for _, flag := range []string{" --quiet", " --dry-run"} {
+			s.wantTimes(s.piped(applyFleet+flag).log, map[string]int{"Error:": 2, "more (": 0})
+		}
+	})
+}
+
+func TestFleetLogListsCausesOnlyIfTheirEntriesAreUnclear(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		entries string
+		listed  int
+	}{
+		"one cause":                {numberedEntries(2, "subnet: vnet/typo"), 0},
+		"a cause for each entry":   {numberedEntries(2, "subnet: vnet/NAME"), 0},
+		"two causes in each entry": {"|   - {endpoint: a, subnet: $FAR, ip: 192.168.0.8}\n|   - {endpoint: b, subnet: $FAR, ip: 192.168.0.9}\n", 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSpecTest(t)
+				s.writeFleet("|   - {endpoint: old}\n")
+				s.play("> must fleet -f $DIR/fleet.yaml\n> FAR = sim AddVirtualNetwork resourceGroup=far location=japaneast\n")
+				s.writeFleet(test.entries)
+				log := s.piped(applyFleet + " --prune --max-deletions 1 --yes").log
+				s.wantTimes(log, map[string]int{"Error: failed to connect 2 of 2 endpoints, and failed to delete 1": 1, "Error: fleet file entry": test.listed})
+			})
+		})
+	}
+}
+
+func TestFleetStatesAWrongRegionOnce(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.play("> repeat 20 sim AddVirtualNetwork name=svc-%d-vnet location=japaneast\n> sim AddVirtualNetwork name=west location=westus2\n")
+		s.writeFleet(numberedEntries(20, "subnet: NAME-vnet/default") + "|   - {endpoint: orders, subnet: west/default}\n")
+		each := map[string]int{"japaneast": 1, "westus2": 1}
+		progress, result, _ := strings.Cut(s.screen(applyFleet), "ENDPOINT")
+		s.wantTimes(progress, each)
+		s.wantTimes(result, each)
+		s.wantTimes(result, map[string]int{"and 19 more (svc-1, ": 1})
+
+		s.writeFleet(numberedEntries(20, "subnet: NAME-vnet/default"))
+		s.wantTimes(s.piped(applyFleet).log, map[string]int{"japaneast": 20, "Error:": 1})
+		s.equal(20, s.jsonProblems(applyFleet))
+	})
+}
+
+func TestFleetThatTimesOutStatesWhatItWasRetrying(t *testing.T) {
+	t.Parallel()
+	const command = "fleet -f $DIR/fleet.yaml --timeout 101s"
+	for cause, fault := range map[string]string{
+		"409 PrivateEndpointAlreadyExists": "status=409 code=PrivateEndpointAlreadyExists",
+		"400 InvalidResourceReference":     "status=400 code=InvalidResourceReference",
+		"409 SubscriptionNotRegistered":    "status=409 code=SubscriptionNotRegistered",
+	} {
+		t.Run(cause, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSpecTest(t)
+				s.play("> repeat 2 sim InjectFault method=PUT path=privateEndpoints/svc-%d times=-1 " + fault + "\n")
+				s.writeFleet(numberedEntries(2, "") + "|   - {endpoint: waiting}\n")
+				want := map[string]int{cause: 1, "and 1 more (svc-1): ": 1, "for 3 of 3 endpoints": 1, "Error:": 2}
+				r := s.piped(command)
+				s.equal(exit.TimedOut, r.code)
+				s.wantTimes(r.log, want)
+				s.wantTimes(s.screen(command), want)
+			})
+		})
+	}
+}
+
+func TestFleetThatTimesOutOmitsQueuedRequests(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSpecTest(t)
+		s.writeFleet(numberedEntries(120, "")) // more registrations than the rate limit allows in the first minute
+		r := s.piped("fleet -f $DIR/fleet.yaml --timeout 55s -o yaml")
+		s.equal(true, strings.Contains(r.out, "code: RateLimited"))
+		s.wantTimes(r.log, map[string]int{"Error:": 1, "for 120 of 120 endpoints": 1})
 	})
 }
 
@@ -207,6 +287,9 @@ func TestFleetGroupsCausesAroundDeletions(t *testing.T) {
 			m.Log, m.Width, m.LogWidth, m.Interactive = m.Out, screenWidth, screenWidth, true
 		})
 		s.wantTimes(prompt.out, map[string]int{missingSubnet: 1, "and 1 more (b): ": 1, "Canceled.": 1})
+		details, end, _ := strings.Cut(prompt.out, "error: ")
+		s.wantTimes(details, map[string]int{"DELETE": 0})
+		s.wantTimes(end, map[string]int{"DELETE": 1, "owner": 0})
 
 		// The third deletion is still running at the timeout.
 		s.writeFleet(numberedEntries(3, ""))

@@ -35,7 +35,7 @@ type App struct {
 	ResumeFlags []string
 	// Suggestion is printed after the output and any error.
 	Suggestion Suggestion
-	// Causes are the failures that the command's error only counts. They are printed below it on a terminal.
+	// Causes are the failures that the command's error only counts. They are printed below it, except in JSON.
 	Causes error
 	// ResumeAdvice introduces the command line if running it again is not enough to resume.
 	ResumeAdvice string

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -22,9 +24,7 @@ func (c *command) errorOf(ctx context.Context, items []fleetrun.Item) error {
 		return nil
 	}
 	if ctx.Err() != nil {
-		if c.app.OneScreen() {
-			c.app.Causes = causesOf(ctx, items)
-		}
+		c.app.Causes = causesOf(ctx, items)
 		return fmt.Errorf("the command did not finish for %d of %d endpoints", failed, len(items))
 	}
 	if c.app.OneScreen() {
@@ -36,7 +36,7 @@ func (c *command) errorOf(ctx context.Context, items []fleetrun.Item) error {
 	return err
 }
 
-// causesOf returns the errors of the items for a screen: each cause once, with the names that the table uses.
+// causesOf returns the errors of the items for people: each cause once, with the names that the table uses.
 func causesOf(ctx context.Context, items []fleetrun.Item) error {
 	names, causes := output.ShortNames(idsOf(items)), fleetdoc.Problems{ForScreen: true}
 	for _, item := range items {
@@ -49,10 +49,38 @@ func causesOf(ctx context.Context, items []fleetrun.Item) error {
 	return causes.Named(len(items))
 }
 
+// needsCauseList reports whether a log leaves open which item has which cause, because its progress lines name
+// only the first item of each. A deletion that a failed entry has prevented is not a separate cause.
+func needsCauseList(ctx context.Context, entries, deletions []fleetrun.Item) bool {
+	prevented := func(item fleetrun.Item) bool { return errors.Is(item.Err, endpoint.CodeNotReady) }
+	items := slices.Concat(entries, slices.DeleteFunc(slices.Clone(deletions), prevented))
+	count := func(items ...fleetrun.Item) int { return len(problem.Leaves(causesOf(ctx, items))) }
+	causes, occurrences := count(items...), 0
+	for _, item := range items {
+		if item.Err != nil {
+			occurrences += count(item)
+		}
+	}
+	return causes > 1 && occurrences > causes
+}
+
 // onlyStopped reports whether err is the end of the context, without a failure that was being retried or confirmed.
 func onlyStopped(ctx context.Context, err error) bool {
 	ended := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)))
-	return ended && !errors.Is(err, endpoint.ErrTemporary) && !errors.Is(err, failure.ErrUnconfirmed)
+	return ended && !wasConfirming(err) && !wasRetrying(err)
+}
+
+// wasConfirming reports whether a run stopped during a confirmation, which also precedes each retry of a rejected change.
+func wasConfirming(err error) bool {
+	var stopped *endpoint.Error
+	return errors.Is(err, failure.ErrUnconfirmed) || errors.As(err, &stopped) && stopped.Op == endpoint.ActionConfirm.String()
+}
+
+// wasRetrying reports whether a run stopped after a transient failure. Waiting in the client's own rate limiter
+// is not a failure, because every large fleet does that.
+func wasRetrying(err error) bool {
+	queued := errors.Is(err, endpoint.ErrRateLimited) && !errors.As(err, new(*azcore.ResponseError))
+	return errors.Is(err, endpoint.ErrTemporary) && !queued
 }
 
 // withoutGrouped returns the items without those whose errors a screen groups by cause.
@@ -97,7 +125,8 @@ func (c *command) groupWarnings(items []fleetrun.Item) (_ []fleetrun.Item, lines
 	return rest, text.String()
 }
 
-// causesBeforePrompt returns the causes that a screen needs above a plan that no error follows.
+// causesBeforePrompt returns the causes that a screen needs in a plan that no error follows. They belong
+// below the details, which would scroll them away, and above the deletions, which must stay visible.
 func (c *command) causesBeforePrompt(ctx context.Context, items []fleetrun.Item) string {
 	err := causesOf(ctx, items)
 	if err == nil || !c.app.OneScreen() {

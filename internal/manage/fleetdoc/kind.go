@@ -12,9 +12,12 @@ import (
 
 // kind decides which problems are reported together. It affects only how they are listed.
 type kind struct {
-	// cause is equal for problems that one action fixes. It keeps subnets and other resources that the
-	// entry only refers to, even if they are named after the entry.
+	// cause is equal for problems that one action fixes. It keeps missing subnets and other resources
+	// that the entry only refers to, even if they are named after the entry.
 	cause string
+	// subnet is the ID of a subnet in the wrong region or subscription. It is not part of the cause, because one
+	// wrong cluster or subscription makes the subnet of every entry unsuitable.
+	subnet string
 	// details also keeps trace IDs, and every resource whose name does not start with the entry's name.
 	details string
 }
@@ -49,5 +52,15 @@ func kindOf(err error, name string) kind {
 	for _, pattern := range []*regexp.Regexp{ownResources, requestDetails, entryDetails} {
 		text = pattern.ReplaceAllString(text, "")
 	}
-	return kind{cause: text, details: entryDetails.ReplaceAllString(details, "")}
+	subnet := unsuitableSubnet(err)
+	return kind{cause: strings.Replace(text, subnet, "", 1), subnet: subnet, details: entryDetails.ReplaceAllString(details, "")}
+}
+
+// unsuitableSubnet returns the ID of the subnet that a mismatch is about, or "" for any other problem.
+func unsuitableSubnet(err error) string {
+	var cause *endpoint.Error
+	if errors.Is(err, endpoint.ErrMismatch) && errors.As(err, &cause) && strings.Contains(cause.Resource, "/subnets/") {
+		return cause.Resource
+	}
+	return ""
 }

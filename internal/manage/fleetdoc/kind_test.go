@@ -49,3 +49,28 @@ func TestEndpointsWithOneNameCountSeparately(t *testing.T) {
 		t.Errorf("error = %q, want %q", got, want)
 	}
 }
+
+func TestScreenMergesOnlyUnsuitableSubnets(t *testing.T) {
+	const subnet = "/subscriptions/1/resourceGroups/shop/providers/Microsoft.Network/virtualNetworks/NAME/subnets/default"
+	for _, test := range []struct {
+		resource, found string // NAME stands for each entry's name
+		cause           error
+		onScreen        int
+	}{
+		{subnet, "it is in japaneast", endpoint.ErrMismatch, 1},
+		{subnet, "it is in region-NAME", endpoint.ErrMismatch, 2},
+		{subnet, "it does not exist", endpoint.ErrNotFound, 2},
+		{"clusters/NAME", "it is not on Azure", endpoint.ErrMismatch, 2},
+	} {
+		for forScreen, want := range map[bool]int{true: test.onScreen, false: 2} {
+			problems := Problems{ForScreen: forScreen}
+			for _, name := range []string{"orders", "billing"} {
+				own := strings.NewReplacer("NAME", name).Replace
+				problems.Add(Unlisted(privatelink.PrivateEndpointID{Name: name}), &endpoint.Error{Op: "check", Resource: own(test.resource), Found: own(test.found), Err: test.cause})
+			}
+			if got := len(problem.Leaves(problems.Err())); got != want {
+				t.Errorf("ForScreen is %t: got %d problems, want %d:\n%v", forScreen, got, want, problems.Err())
+			}
+		}
+	}
+}
