@@ -22,6 +22,8 @@ import (
 // timeout, the error reports whether workers are missing, poll another task queue or are slow.
 // A call that meets a failed workflow task, or a Query that times out, is retried for up to 30 seconds.
 // If the workflow rejects a call, the error matches a code and a sentinel of package endpoint.
+// If the context ends a call, the error matches the context's error, unless failed workflow tasks
+// have used up the time. The call can still take effect later.
 // Status and Members read a closed workflow from its history and need no worker.
 type Client struct {
 	temporal  client.Client
@@ -97,7 +99,7 @@ func (c *Client) start(ctx context.Context, key string, config Config, specs []e
 	last, err := c.closed(ctx, key)
 	var missing *serviceerror.NotFound
 	if err != nil && !errors.As(err, &missing) {
-		return err
+		return withContextError(ctx, err)
 	}
 	if last == nil && err == nil { // another client has restarted it; starting without a state could lose the fleet
 		return c.update(ctx, key, UpdateSet, specs, config)
@@ -277,7 +279,7 @@ func (c *Client) query(ctx context.Context, key string, result any, name string,
 			return nil, response.QueryResult.Get(result)
 		}
 		if last, err := c.closed(ctx, key); last != nil || err != nil {
-			return last, err
+			return last, withContextError(ctx, err)
 		}
 		// The Query reached a run that has a successor, as during a continue-as-new.
 		if err := awaitNewRun(ctx); err != nil {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	enumspb "go.temporal.io/api/enums/v1"
+	"go.temporal.io/api/serviceerror"
+	"go.temporal.io/sdk/client"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
@@ -18,15 +20,44 @@ const (
 )
 
 // explain adds a cause and a remedy to the error of an Update or Query that no worker handled.
-// It restores the code of a rejected Update, and returns other errors unchanged.
+// It restores the code of a rejected Update or an interrupted call, and returns other errors unchanged.
 func (c *Client) explain(ctx context.Context, key string, err error) error {
 	switch {
 	case taskFailed(err):
 		return &endpoint.Error{Op: opContact, Resource: key, Found: "the workflow is stuck: " + err.Error(), Remedy: stuckRemedy, Err: errors.Join(endpoint.CodeNotReady, err)}
 	case timedOut(err):
-		return c.explainTimeout(ctx, key, err)
+		return withContextError(ctx, c.explainTimeout(ctx, key, err))
 	}
-	return fromRejection(c.decoded(err))
+	return withContextError(ctx, fromRejection(c.decoded(err)))
+}
+
+// withContextError makes the error of a request that ctx has ended match the context's error, which the SDK's
+// errors do not. It keeps the text, and returns other errors unchanged.
+func withContextError(ctx context.Context, err error) error {
+	if !interrupted(err) {
+		return err
+	}
+	var causes []error // the first code among them is the error's code
+	switch deadline, limited := ctx.Deadline(); {
+	case errors.Is(ctx.Err(), context.Canceled):
+		causes = []error{endpoint.CodeCanceled, context.Canceled, err}
+	case limited && !time.Now().Before(deadline): // gRPC can notice the deadline before ctx does
+		causes = []error{err, endpoint.CodeTimeout, context.DeadlineExceeded}
+	default:
+		return err // the SDK's own timeout, or a closed connection
+	}
+	if explained, ok := err.(*endpoint.Error); ok {
+		extended := *explained
+		extended.Err = errors.Join(causes...)
+		return &extended
+	}
+	return &receivedError{err.Error(), causes}
+}
+
+// interrupted reports whether the SDK has stopped waiting for a response.
+func interrupted(err error) bool {
+	return errors.As(err, new(*serviceerror.Canceled)) || errors.As(err, new(*serviceerror.DeadlineExceeded)) ||
+		errors.As(err, new(*client.WorkflowUpdateServiceTimeoutOrCanceledError))
 }
 
 // explainTimeout finds out whether workers are missing, poll another task queue, fail or are slow.

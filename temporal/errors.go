@@ -35,7 +35,7 @@ func sentinelNames(err error) (names []string) {
 	return names
 }
 
-// receivedError is an error that was rebuilt from a payload.
+// receivedError is an error from Temporal with the codes and sentinels that were lost on the way.
 type receivedError struct {
 	text    string
 	matches []error
