@@ -46,7 +46,8 @@
 //
 // # What is not simulated
 //
-// Any other request returns status 501 with the closest simulated route. These limits also apply:
+// Any other request returns status 501 with the closest simulated route, or with the simulated
+// version of the TiDB Cloud API (v1beta1). These limits also apply:
 //
 //   - Load balancers forward no traffic. A private link service requires a Standard load
 //     balancer and rejects a Basic one, as in Azure.

@@ -68,7 +68,7 @@ func (s *State) Answer(now time.Time, r *kernel.Request) kernel.Reply {
 	c.segments = strings.Split(path, "/")
 	route := findTiDBRoute(r.Method, c.segments)
 	if route == nil {
-		reply := c.fail(&apiError{501, 12, 0, s.NotSimulated(r)})
+		reply := c.fail(&apiError{501, 12, 0, s.unsupportedMessage(r)})
 		reply.Cloud, reply.Route, reply.Unsupported = kernel.None, "unsupported", true
 		return reply
 	}
@@ -93,6 +93,14 @@ func (s *State) Answer(now time.Time, r *kernel.Request) kernel.Reply {
 	reply := route.handle(c)
 	reply.As = c.key.Public
 	return reply
+}
+
+// unsupportedMessage explains a request without a route. No route is close to a path of another API version.
+func (s *State) unsupportedMessage(r *kernel.Request) string {
+	if strings.HasPrefix(r.Path+"/", "/v1beta1/") {
+		return s.NotSimulated(r)
+	}
+	return r.Method + " " + r.Path + " is not simulated. Only version v1beta1 of the TiDB Cloud API is simulated, such as GET /v1beta1/projects."
 }
 
 func findTiDBRoute(method string, segments []string) *route {

@@ -121,6 +121,13 @@ func (s *State) Changes() []kernel.Change { return s.kernel.Changes }
 // isMetadata reports whether clients learn the endpoints of Azure at a path.
 func isMetadata(path string) bool { return strings.TrimLeft(path, "/") == "metadata/endpoints" }
 
+// isTiDBCloud reports whether a path begins with a version of the TiDB Cloud API, such as /v1beta1 or
+// the older /api/v1beta.
+func isTiDBCloud(path string) bool {
+	version, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, "/"), "api/"), "/")
+	return strings.TrimRight(version, "0123456789") == "v1beta"
+}
+
 // CloudOf returns the cloud that owns a path. The path alone decides, because one port can serve
 // all clouds. Only Azure accepts several leading slashes (assumed), which Terraform's azurerm
 // provider sends.
@@ -129,7 +136,7 @@ func CloudOf(path string) kernel.Cloud {
 	switch {
 	case strings.EqualFold(first, "subscriptions"), strings.EqualFold(first, "providers"), strings.EqualFold(strings.Trim(path, "/"), "tenants"), isMetadata(path):
 		return kernel.Azure
-	case first == "v1beta1" && !strings.HasPrefix(path, "//"):
+	case isTiDBCloud(path):
 		return kernel.TiDBCloud
 	}
 	return kernel.Entra
