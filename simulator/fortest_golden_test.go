@@ -24,7 +24,12 @@ import (
 // its errors, so only the log can explain them.
 func checkLog(t *testing.T, name string, body func(*testing.T, *endpointtest.Clouds)) {
 	t.Helper()
-	got, file := logOfFailure(t, "", body), filepath.Join("testdata", "logs", name+".txt")
+	compareLog(t, name, logOfFailure(t, "", body))
+}
+
+func compareLog(t *testing.T, name, got string) {
+	t.Helper()
+	file := filepath.Join("testdata", "logs", name+".txt")
 	if *update {
 		succeed(t, os.WriteFile(file, []byte(got), 0o644))
 	}
