@@ -1,0 +1,87 @@
+package recipes
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func TestRepeatableConnectAll(t *testing.T) {
+	t.Parallel()
+	run := func() (facts []string) {
+		synctest.Test(t, func(t *testing.T) {
+			clouds := endpointtest.ForTest(t, nil)
+			specs := slices.Repeat([]endpoint.Spec{clouds.Spec}, 8)
+			for i := range specs {
+				specs[i].EndpointID.Name = fmt.Sprint("team", i)
+			}
+
+			options := &endpoint.ConnectAllOptions{Concurrency: 1}
+			for result := range clouds.Client.ConnectAll(t.Context(), specs, options) {
+				if result.Err != nil {
+					t.Fatal(result.Err)
+				}
+			}
+
+			for _, write := range clouds.Simulator.Journal().Writes() {
+				facts = append(facts, write.String()+string(write.Exchange.RequestBody))
+			}
+			for _, connection := range clouds.Simulator.Snapshot().Connections {
+				facts = append(facts, connection.Host)
+			}
+		})
+		return facts
+	}
+	if first, second := run(), run(); !slices.Equal(first, second) {
+		t.Errorf("the writes or host names differ:\n%q\n%q", first, second)
+	}
+}
+
+func TestLoopWithoutRateLimit(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { // measures a pause without waiting for it
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{
+			Simulator:     simulator.Options{RateLimit: -1},
+			EndpointState: simulator.EndpointStateActive,
+		})
+		start := time.Now()
+		for range 120 {
+			if _, err := clouds.Client.Get(t.Context(), clouds.Spec, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if paused := time.Since(start); paused != 0 {
+			t.Errorf("the loop paused for %v", paused)
+		}
+	})
+}
+
+func TestSharedSimulator(t *testing.T) {
+	t.Parallel()
+	clouds, err := endpointtest.New(&endpointtest.Options{
+		Simulator: simulator.Options{Clock: simulator.Manual(), Durations: simulator.NoDurations()},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"orders", "billing"} {
+		t.Run(name, func(t *testing.T) {
+			clouds.Simulator.ReportTo(t)
+			clouds.Simulator.ClearFaults()
+			start := len(clouds.Simulator.Journal())
+
+			spec := clouds.Spec
+			spec.EndpointID.Name = name
+			if _, err := clouds.Client.Connect(t.Context(), spec, nil); err != nil {
+				t.Fatal(err)
+			}
+			clouds.Simulator.Journal()[start:].AssertWrites(t, "PUT privateEndpoints/"+name, "POST privateEndpointConnections")
+		})
+	}
+}
