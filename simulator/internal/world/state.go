@@ -121,9 +121,9 @@ func (s *State) Changes() []kernel.Change { return s.kernel.Changes }
 // isMetadata reports whether clients learn the endpoints of Azure at a path.
 func isMetadata(path string) bool { return strings.TrimLeft(path, "/") == "metadata/endpoints" }
 
-// isTiDBCloud reports whether a path begins with a version of the TiDB Cloud API, such as /v1beta1 or
+// hasTiDBCloudVersion reports whether a path begins with a version of the TiDB Cloud API, such as /v1beta1 or
 // the older /api/v1beta.
-func isTiDBCloud(path string) bool {
+func hasTiDBCloudVersion(path string) bool {
 	version, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, "/"), "api/"), "/")
 	return strings.TrimRight(version, "0123456789") == "v1beta"
 }
@@ -136,20 +136,21 @@ func CloudOf(path string) kernel.Cloud {
 	switch {
 	case strings.EqualFold(first, "subscriptions"), strings.EqualFold(first, "providers"), strings.EqualFold(strings.Trim(path, "/"), "tenants"), isMetadata(path):
 		return kernel.Azure
-	case isTiDBCloud(path):
+	case first == "v1beta1" && !strings.HasPrefix(path, "//"):
 		return kernel.TiDBCloud
 	}
 	return kernel.Entra
 }
 
-// route passes the request to the cloud that owns its path.
+// route passes the request to the cloud that owns its path. TiDB Cloud also rejects the versions of its
+// API that are not simulated.
 func (s *State) route(now time.Time, r *kernel.Request) kernel.Reply {
 	switch cloud := CloudOf(r.Path); {
 	case isMetadata(r.Path):
 		return s.arm.Metadata(r)
 	case cloud == kernel.Azure:
 		return s.arm.Answer(now, r)
-	case cloud == kernel.TiDBCloud:
+	case cloud == kernel.TiDBCloud, hasTiDBCloudVersion(r.Path):
 		return s.tidb.Answer(now, r)
 	}
 	return s.entra.Answer(now, r)
