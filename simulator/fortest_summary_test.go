@@ -55,6 +55,19 @@ func TestLogSummary(t *testing.T) {
 			succeed(t, c.Client.Disconnect(t.Context(), specNamed(c, "old3"), nil))
 			succeed(t, c.Client.Disconnect(t.Context(), specNamed(c, "old11"), nil))
 		}},
+		{"a registration that fails later", func(t *testing.T, c *endpointtest.Clouds) {
+			succeed(t, c.Simulator.FailNextAcceptance("1", "no capacity"))
+			_, _ = c.Client.Connect(t.Context(), c.Spec, nil)
+		}},
+		{"a repeated deletion and a mistyped ID", func(t *testing.T, c *endpointtest.Clouds) {
+			ep, err := c.Client.Connect(t.Context(), specNamed(c, "old3"), nil)
+			succeed(t, err)
+			registration := ep.Snapshot().Connection
+			succeed(t, ep.Unregister(t.Context(), nil))
+			for _, id := range []string{registration.ID, "7"} {
+				_, _ = c.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), "1", registration.NodeGroup.ID, id, nil)
+			}
+		}},
 		{"a plan", func(t *testing.T, c *endpointtest.Clouds) {
 			_, err := c.Client.Plan(t.Context(), c.Spec, nil)
 			succeed(t, err)
@@ -115,6 +128,20 @@ func TestLogSummaryOfHealthyCallsHasNoFailure(t *testing.T) {
 				t.Errorf("state %q, status %d: want the deletion and no error, got:\n%s", state, notFound, summary)
 			}
 		}
+	}
+}
+
+func TestLogSummaryReportsDroppedEntries(t *testing.T) {
+	t.Parallel()
+	test := &fakeT{failed: true}
+	sim := simulator.ForTest(test, &simulator.Options{JournalLimit: 50})
+	for i := range 60 {
+		get(t, sim, fmt.Sprint("https://simulator.invalid/v1beta1/imports/", i))
+	}
+	test.end()
+	summary, _, _ := strings.Cut(strings.Join(test.logs, ""), journalHeading)
+	if want := "\n10 earlier entries were dropped"; !strings.Contains(summary, want) {
+		t.Errorf("the summary lacks %q:\n%s", want, summary)
 	}
 }
 
