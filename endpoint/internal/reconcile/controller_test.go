@@ -240,6 +240,7 @@ func TestReconcileReturnsPauses(t *testing.T) {
 			ready := m.mustSettle()
 			result := ready
 			for n := 0; result.Action == endpoint.ActionNone && n < 100; n++ {
+				time.Sleep(time.Millisecond) // the fixture rejects a loop without a pause
 				var err error
 				result, err = m.call()
 				fixture.Check(t, err)
