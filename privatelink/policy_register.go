@@ -7,6 +7,7 @@ import (
 	"path"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
@@ -39,7 +40,8 @@ func (unregisteredPolicy) Do(req *policy.Request) (*http.Response, error) {
 	}
 	raw := req.Raw()
 	count, _ := raw.Context().Value(unregisteredCountKey{}).(int)
-	if count+1 == registrationAttempts {
+	_, notAResource := arm.ParseResourceID(raw.URL.Path) // for a list, azcore would return this error and not try again
+	if count+1 == registrationAttempts || notAResource != nil {
 		return nil, conflict
 	}
 	*raw = *raw.WithContext(context.WithValue(raw.Context(), unregisteredCountKey{}, count+1))

@@ -214,6 +214,14 @@ func TestEveryRegistrationErrorKeepsItsCause(t *testing.T) {
 			}
 		})
 	}
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Path: "privateEndpoints", Status: 409, Code: "SubscriptionNotRegistered", Times: -1}))
+		_, err := w.Client.Audit(t.Context(), endpoint.AuditScope{ClusterIDs: []string{w.Cluster.ClusterID}, SubscriptionIDs: []string{w.Spec.SubnetID.SubscriptionID}}, nil)
+		if code := endpoint.CodeOf(err); code != endpoint.CodeProviderNotRegistered {
+			t.Errorf("the list of a subscription failed with %v and the code %q, want ProviderNotRegistered", err, code)
+		}
+	})
 	eachCreator(t, "brief", func(t *testing.T, w *fixture.Clouds, create func() error) {
 		fixture.Check(t, w.Sim.InjectFault(creationFault(409, "SubscriptionNotRegistered", time.Minute)))
 		fixture.Check(t, create())
