@@ -231,6 +231,23 @@ func TestFleetThatTimesOutStatesWhatItWasRetrying(t *testing.T) {
 	}
 }
 
+// The entries are at different steps when the time is up, because they share the rate limit.
+func TestFleetThatTimesOutGivesAllRetriedEntriesOneCause(t *testing.T) {
+	t.Parallel()
+	for _, timeout := range []string{"91s", "111s", "301s"} {
+		t.Run(timeout, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSpecTest(t)
+				s.play("> sim InjectFault operation=registration times=-1 status=400\n")
+				s.writeFleet(numberedEntries(20, ""))
+				r := s.piped("fleet -f $DIR/fleet.yaml --timeout " + timeout)
+				s.equal(exit.TimedOut, r.code)
+				s.wantTimes(r.log, map[string]int{"and 19 more: ": 1, ": 400": 1, "Error:": 2})
+			})
+		})
+	}
+}
+
 func TestFleetThatTimesOutOmitsQueuedRequests(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

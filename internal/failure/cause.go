@@ -13,6 +13,12 @@ var ErrUnconfirmed = errors.New("not confirmed")
 // ErrUnexplained marks a response of Azure that has no known cause, so that a caller can suggest a likely one.
 var ErrUnexplained = errors.New("no known cause")
 
+// RetriedError marks an interruption with the last failure of the change that was being retried. It does not
+// unwrap, so that the interruption matches none of that failure's codes and sentinels.
+type RetriedError struct{ Last error }
+
+func (e *RetriedError) Error() string { return e.Last.Error() }
+
 // AlsoMatching returns an error with the text and the code of err that also matches other.
 func AlsoMatching(err, other error) error {
 	marks := errors.Join(CodeOf(err), other)

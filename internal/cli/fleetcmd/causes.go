@@ -41,9 +41,7 @@ func causesOf(ctx context.Context, items []fleetrun.Item) error {
 	names, causes := output.ShortNames(idsOf(items)), fleetdoc.Problems{ForScreen: true}
 	for _, item := range items {
 		for _, err := range problem.Leaves(item.Err) {
-			if !onlyStopped(ctx, err) {
-				causes.Add(item.Location.Labeled(names[item.Spec.EndpointID.String()]), err)
-			}
+			causes.Add(item.Location.Labeled(names[item.Spec.EndpointID.String()]), causeOf(ctx, err))
 		}
 	}
 	return causes.Named(len(items))
@@ -64,16 +62,18 @@ func needsCauseList(ctx context.Context, entries, deletions []fleetrun.Item) boo
 	return causes > 1 && occurrences > causes
 }
 
-// onlyStopped reports whether err is the end of the context, without a failure that was being retried or confirmed.
-func onlyStopped(ctx context.Context, err error) bool {
+// causeOf returns the failure that err reports, or nil if the context ended while the item was only waiting.
+// Items that were retrying the same change get the same cause, at whichever step each of them stopped.
+func causeOf(ctx context.Context, err error) error {
 	ended := ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)))
-	return ended && !wasConfirming(err) && !wasRetrying(err)
-}
-
-// wasConfirming reports whether a run stopped during a confirmation, which also precedes each retry of a rejected change.
-func wasConfirming(err error) bool {
-	var stopped *endpoint.Error
-	return errors.Is(err, failure.ErrUnconfirmed) || errors.As(err, &stopped) && stopped.Op == endpoint.ActionConfirm.String()
+	var retried *failure.RetriedError
+	switch {
+	case ended && errors.As(err, &retried):
+		return retried.Last
+	case !ended, errors.Is(err, failure.ErrUnconfirmed), wasRetrying(err):
+		return err
+	}
+	return nil
 }
 
 // wasRetrying reports whether a run stopped after a transient failure. Waiting in the client's own rate limiter

@@ -87,7 +87,7 @@ func (p *Display) Paused(pause pipeline.Pause) { p.Print("retry", pause.String()
 func (p *Display) expectedWait(e endpoint.Event) string {
 	switch {
 	case e.Step == endpoint.StepConfirm && strings.Contains(e.Message, " PrivateEndpointAlreadyExists"):
-		return "retrying for up to 30 minutes"
+		return "retrying for up to 30 minutes in total"
 	case e.Step == endpoint.StepConfirm && p.FullConfirmation:
 		return "takes 2 minutes"
 	case e.Step == endpoint.StepConfirm:
