@@ -1,7 +1,6 @@
 package selection
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +39,10 @@ func findRegistration(ctx context.Context, s *session.Session, n locate.Names, t
 		return found, err
 	case locate.NameAlone(text):
 		named := findNamesakes(ctx, s, spec.NodeGroup, spec.EndpointID)
-		if err := cmp.Or(named.tidbErr, named.registeredElsewhere(spec)); err != nil {
+		if named.tidbErr != nil {
+			return found, searchFailed(spec.EndpointID.Name, named.tidbErr)
+		}
+		if err := named.registeredElsewhere(spec); err != nil {
 			return found, err
 		}
 	}

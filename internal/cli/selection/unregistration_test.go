@@ -36,7 +36,7 @@ func TestUnregistrationInDoubt(t *testing.T) {
 				endpoints: have(atOtherNodeGroup("b")), defaults: inGroupA, flags: locate.Names{NodeGroup: "OLAP"},
 				fault: simulator.Fault{Path: "OLAP/privateEndpointConnections", Skip: 1, Status: 503, Times: -1},
 			},
-			fails("503"),
+			fails(searchFailed),
 		},
 	} {
 		test.run(t, name, func(f *fixture) {

@@ -23,6 +23,9 @@ func TestRepairThatIsNeverFoundPausesAndEnds(t *testing.T) {
 				t.Errorf("sent %d repairs in %v, want at most 7 in two to three minutes", sent, took)
 			}
 			w.wantClouds("tidb: Pending DISCOVERED")
+			wantText(t, err, "check that the resource group exists, then try again")
+			check(t, w.connectBy(method, w.process(), w.Spec))
+			w.wantClouds("tidb: Approved ACTIVE")
 		})
 	}
 }
