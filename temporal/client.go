@@ -22,8 +22,8 @@ import (
 // timeout, the error reports whether workers are missing, poll another task queue or are slow.
 // A call that meets a failed workflow task, or a Query that times out, is retried for up to 30 seconds.
 // If the workflow rejects a call, the error matches a code and a sentinel of package endpoint.
-// If the context ends a call, the error matches the context's error, unless failed workflow tasks
-// have used up the time. The call can still take effect later.
+// If the context ends a call, the error matches the context's error, unless it reports a stuck workflow
+// with [endpoint.CodeNotReady]. The call can still take effect later.
 // Status and Members read a closed workflow from its history and need no worker.
 type Client struct {
 	temporal  client.Client
