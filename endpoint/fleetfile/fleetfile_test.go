@@ -17,6 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
+	shared "github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -30,7 +31,7 @@ type fixture struct {
 func test(t *testing.T, options simulator.Options, run func(fixture)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		run(fixture{t, endpointtest.ForTest(t, &endpointtest.Options{Simulator: options})})
+		run(fixture{t, shared.ForTest(t, &endpointtest.Options{Simulator: options})})
 	})
 }
 

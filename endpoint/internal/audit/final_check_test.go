@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -63,7 +64,7 @@ func TestAuditWithdrawsAnOutdatedVerdict(t *testing.T) {
 				hook := &beforeRead{suffix: "/zeta"}
 				options := &endpointtest.Options{EndpointState: simulator.EndpointStateDiscovered}
 				options.ClientOptions.PerCallPolicies = []policy.Policy{hook}
-				c := endpointtest.ForTest(t, options)
+				c := fixture.ForTest(t, options)
 				if _, err := c.AddEndpoint("zeta", simulator.EndpointStateDiscovered); err != nil {
 					t.Fatal(err)
 				}

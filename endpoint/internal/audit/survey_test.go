@@ -87,7 +87,7 @@ func TestAuditListsTheClusterIfAnyProjectIsDenied(t *testing.T) {
 		hook, deny := &beforeRead{suffix: "/projects"}, &denyProject{}
 		options := &endpointtest.Options{EndpointState: simulator.EndpointStateGone}
 		options.ClientOptions.PerCallPolicies = []policy.Policy{hook, deny}
-		c := endpointtest.ForTest(t, options)
+		c := fixture.ForTest(t, options)
 		deny.id = c.Simulator.Snapshot().Clusters[0].ProjectID
 		for last := ""; last < deny.id; { // projects are listed in the order of their IDs
 			last = c.Simulator.AddProject("after " + last)
@@ -109,7 +109,7 @@ func TestAuditListsTheClusterIfAnyProjectIsDenied(t *testing.T) {
 func TestAuditReturnsItsFindingsAfterItsDeadline(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDisconnected})
+		c := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDisconnected})
 		slow := c.Simulator.AddSubscription(simulator.AzureRoleOwner)
 		fixture.Check(t, c.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "/subscriptions/" + slow + "/**", Delay: time.Hour}))
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -141,7 +141,7 @@ func TestAuditWithdrawsAnOldVerdict(t *testing.T) {
 func withHook(t *testing.T, state simulator.EndpointState, hook *beforeRead) *endpointtest.Clouds {
 	options := &endpointtest.Options{EndpointState: state}
 	options.ClientOptions.PerCallPolicies = []policy.Policy{hook}
-	return endpointtest.ForTest(t, options)
+	return fixture.ForTest(t, options)
 }
 
 func findingsOf(t *testing.T, c *endpointtest.Clouds) []endpoint.Finding {

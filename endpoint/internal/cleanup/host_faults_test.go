@@ -3,6 +3,7 @@ package cleanup_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -122,7 +123,7 @@ func TestDeletedClusterDoesNotBlockTheHostCheck(t *testing.T) {
 			time.Sleep(time.Hour)
 			restrict(t, w)
 			got := mustDelete(t, w, findings)[0].Deleted
-			if left := w.Sim.Snapshot().PrivateEndpoints; got != (endpoint.Deleted{PrivateEndpoint: true}) || len(left) != 1 {
+			if left := w.Sim.Snapshot().PrivateEndpoints; got != (endpoint.Deleted{PrivateEndpoint: true}) || len(left) != 1 || !strings.HasSuffix(left[0].ID, "/working") {
 				t.Errorf("deleted %+v and left %+v, want only the rejected private endpoint to be deleted", got, left)
 			}
 		})

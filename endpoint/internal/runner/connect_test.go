@@ -201,7 +201,7 @@ func TestConnectAtOnce(t *testing.T) {
 				results, errs := make(chan endpoint.EndpointSnapshot, callers), make(chan error, callers)
 				for i := range callers {
 					go func() {
-						ep, err := clients[i%processes].Connect(fixture.AsCaller(t.Context(), i), w.Spec, nil)
+						ep, err := clients[i%processes].Connect(fixture.WithSenders(t.Context(), callers), w.Spec, nil)
 						if err == nil {
 							results <- ep.Snapshot()
 						}

@@ -13,7 +13,6 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -235,7 +234,7 @@ func TestDocumentedPermissions(t *testing.T) {
 func connectAndDisconnect(t *testing.T, actions []string) (err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := fixture.ForTest(t, nil)
 		sim := clouds.Simulator
 		if err := errors.Join(sim.DefineAzureRole("connector", actions, nil), sim.AssignRole(sim.Account().SubscriptionID, "connector")); err != nil {
 			t.Fatal(err)

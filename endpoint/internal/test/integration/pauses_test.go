@@ -81,3 +81,18 @@ func TestFixtureAllowsALargeFleet(t *testing.T) {
 		}
 	})
 }
+
+func TestFixtureAllowsEachMemberToRepeatAFailedRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := fixture.ForTest(t, nil)
+		clouds.Spec.NodeGroup.Cluster = "404"
+		specs := slices.Repeat([]endpoint.Spec{clouds.Spec}, 50)
+		for i := range specs {
+			specs[i].EndpointID.Name = fmt.Sprint("app-", i)
+		}
+		for result := range clouds.Client.PlanAll(fixture.WithSenders(t.Context(), len(specs)), specs, &endpoint.PlanAllOptions{Concurrency: 1}) {
+			wantMatches(t, result.Err, endpoint.CodeNotFound)
+		}
+	})
+}

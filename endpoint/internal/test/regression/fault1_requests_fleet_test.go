@@ -17,7 +17,7 @@ func TestFailedReadOfARegistrationDoesNotConfirmAMember(t *testing.T) {
 		finish(t, w.Client, fleet)
 		time.Sleep(time.Hour)
 		fleet.LookNow()
-		finish(t, w.process(w.on(pathHas("/clusters/-/")).respond(tidbDenied), w.on(pathHas("/privateEndpointConnections")).respond(tidbUnavailable)), fleet)
+		finish(t, w.process(w.on(pathHas("/clusters/-/")).respond(tidbDenied), w.on(aboutRegistrations).respond(tidbUnavailable)), fleet)
 		wantMembers(t, fleet, "tidb: Unavailable")
 		w.wantClouds("tidb: Approved ACTIVE")
 	})

@@ -49,6 +49,7 @@ func TestLeavingTheLoopStopsConcurrentRemovals(t *testing.T) {
 			check(t, result.Err)
 			break
 		}
+		time.Sleep(24 * time.Hour)
 		w.wantClouds("tidb: ACTIVE")
 	})
 }
