@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -93,6 +94,19 @@ func TestFixtureAllowsEachMemberToRepeatAFailedRead(t *testing.T) {
 		}
 		for result := range clouds.Client.PlanAll(fixture.WithSenders(t.Context(), len(specs)), specs, &endpoint.PlanAllOptions{Concurrency: 1}) {
 			wantMatches(t, result.Err, endpoint.CodeNotFound)
+		}
+	})
+}
+
+func TestFixtureIgnoresCanceledRequests(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := fixture.ForTest(t, nil)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		for range 50 {
+			_, err := clouds.TiDB.GetCluster(ctx, clouds.Spec.NodeGroup.Cluster, nil)
+			wantMatches(t, err, endpoint.CodeCanceled)
 		}
 	})
 }
