@@ -49,9 +49,8 @@ func causesOf(ctx context.Context, items []fleetrun.Item) error {
 
 // needsCauseList reports whether a log leaves open which item has which cause, because its progress lines name
 // only the first item of each. A deletion that a failed entry has prevented is not a separate cause.
-func needsCauseList(ctx context.Context, entries, deletions []fleetrun.Item) bool {
-	prevented := func(item fleetrun.Item) bool { return errors.Is(item.Err, endpoint.CodeNotReady) }
-	items := slices.Concat(entries, slices.DeleteFunc(slices.Clone(deletions), prevented))
+func needsCauseList(ctx context.Context, items []fleetrun.Item) bool {
+	items = slices.DeleteFunc(slices.Clone(items), fleetrun.Prevented)
 	count := func(items ...fleetrun.Item) int { return len(problem.Leaves(causesOf(ctx, items))) }
 	causes, occurrences := count(items...), 0
 	for _, item := range items {

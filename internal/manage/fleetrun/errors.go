@@ -7,6 +7,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
 )
 
+// Prevented reports whether an item is a deletion that other failures have prevented.
+func Prevented(item Item) bool { return item.deletion && errors.Is(item.Err, endpoint.CodeNotReady) }
+
 // Failures returns the number of items that have an error, and an error with one problem of each kind.
 // A deletion that other failures have prevented does not determine the error's code.
 func Failures(items []Item) (failed int, err error) {
@@ -17,8 +20,7 @@ func Failures(items []Item) (failed int, err error) {
 			continue
 		}
 		failed++
-		prevented := item.deletion && errors.Is(item.Err, endpoint.CodeNotReady)
-		if problems.Add(item.Location, item.Err) && !prevented {
+		if problems.Add(item.Location, item.Err) && !Prevented(item) {
 			causes = append(causes, item.Err)
 		}
 	}
