@@ -62,6 +62,9 @@ func (d door) cutIdleConnections(idle time.Duration, kind CutKind) (cut int, err
 			if l.idle(now) >= idle {
 				delete(d.lines, l)
 				idlers = append(idlers, l)
+				if kind == CutKindReset {
+					l.broken.Store(uintptr(syscall.ECONNRESET)) // before a driver can retry on another of them
+				}
 			}
 		}
 		if len(idlers) > 0 {

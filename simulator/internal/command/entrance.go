@@ -23,6 +23,7 @@ type entrance struct {
 	Port         int    `json:"port"`
 	Address      string `json:"address"` // on loopback
 
+	world    *world
 	sim      *simulator.Simulator
 	network  *simulator.Network
 	target   string
@@ -32,14 +33,14 @@ type entrance struct {
 	guests   *sync.WaitGroup // of all entrances
 }
 
-func openEntrance(sim *simulator.Simulator, endpoint simulator.PrivateEndpointSnapshot, connection simulator.ConnectionSnapshot, guests *sync.WaitGroup) (*entrance, error) {
+func openEntrance(w *world, sim *simulator.Simulator, endpoint simulator.PrivateEndpointSnapshot, connection simulator.ConnectionSnapshot, guests *sync.WaitGroup) (*entrance, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	e := &entrance{
 		ConnectionID: connection.ID, Host: connection.Host, Port: databasePort, Address: listener.Addr().String(),
-		sim: sim, network: sim.Network(endpoint.SubnetID), listener: listener, guests: guests,
+		world: w, sim: sim, network: sim.Network(endpoint.SubnetID), listener: listener, guests: guests,
 		// The host name would do only where an address was registered.
 		target: net.JoinHostPort(endpoint.PrivateIPAddress, strconv.Itoa(databasePort)),
 	}
@@ -81,6 +82,10 @@ func (e *entrance) lead(guest net.Conn) {
 		return
 	}
 	defer conn.Close()
+	if e.world.current.Load().sim != e.sim { // a reset of the server cuts only the connections that were open
+		reset(guest)
+		return
+	}
 	stop := context.AfterFunc(e.ctx, func() {
 		reset(guest)
 		conn.Close()

@@ -123,7 +123,7 @@ func (g *gateway) refresh() time.Duration {
 			continue
 		}
 		endpoint := endpoints[strings.ToLower(connection.EndpointID)]
-		e, err := openEntrance(sim, endpoint, connection, &g.guests)
+		e, err := openEntrance(g.world, sim, endpoint, connection, &g.guests)
 		if err != nil {
 			if !g.refused[connection.ID] {
 				g.refused[connection.ID] = true

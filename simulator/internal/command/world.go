@@ -129,6 +129,9 @@ func (w *world) replace(next *seeded) {
 	}
 	w.current.Store(next)
 	w.home.Adopt(last.sim) // again, for tokens that were issued meanwhile
+
+	// The local ports close asynchronously, and no data may pass until then.
+	_, _ = last.sim.CutIdleConnections(0, simulator.CutKindReset) // fails only for invalid arguments
 }
 
 // load puts a saved world in the place of the present one.
