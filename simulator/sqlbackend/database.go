@@ -32,7 +32,7 @@ func newDatabase(options Options, config *tls.Config) (*database, error) {
 	schema := memory.NewDatabase(options.Database)
 	schema.EnablePrimaryKeyIndexes()
 	provider := memory.NewDBProvider(schema)
-	db := &database{engine: gms.NewDefault(provider), listener: newTracked(), done: make(chan struct{})}
+	db := &database{engine: gms.NewDefault(wrappedProvider{provider}), listener: newTracked(), done: make(chan struct{})}
 	users := db.engine.Analyzer.Catalog.MySQLDb
 	users.SetPersister(&mysql_db.NoopPersister{}) // CREATE USER and GRANT panic without a persister
 	editor := users.Editor()

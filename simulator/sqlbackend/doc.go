@@ -2,6 +2,10 @@
 // MySQL driver can connect through a simulated endpoint, verify the server's certificate and run
 // queries. No database server needs to be installed.
 //
+// Use it for tests of connections and ordinary queries. It is not TiDB, and some statements
+// silently give other results, as docs/testing/sql.md lists. To test migrations, constraints,
+// concurrent transactions or TiDB's features, use [simulator.BackendAt] with your own server.
+//
 // Create a [Server] and set its Dial method as the simulator's backend:
 //
 //	database := sqlbackend.New(nil)

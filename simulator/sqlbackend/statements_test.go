@@ -1,0 +1,117 @@
+package sqlbackend_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func TestStatements(t *testing.T) { runScripts(t, "statements.txt") }
+
+// If an upgrade of the engine makes this test fail, update the table in docs/testing/sql.md.
+func TestDocumentedDifferences(t *testing.T) { runScripts(t, "differences.txt") }
+
+// runScripts runs each script of a file in a new database. A script starts with "== NAME", and has one
+// statement per line. "=>" precedes the expected result, in the form that resultOf returns.
+func runScripts(t *testing.T, file string) {
+	text, err := os.ReadFile(filepath.Join("testdata", file))
+	scripts := strings.Split(string(text), "== ")[1:]
+	if len(scripts) == 0 {
+		t.Fatalf("found no script in %s: %v", file, err)
+	}
+	for _, script := range scripts {
+		name, statements, _ := strings.Cut(strings.TrimSpace(script), "\n")
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				db := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial}).connect(t, nil)
+				db.SetMaxOpenConns(1)
+				for line := range strings.Lines(statements) {
+					statement, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
+					if got := resultOf(t.Context(), db, statement); got != want {
+						t.Errorf("%s: got %q, want %q", statement, got, want)
+					}
+				}
+			})
+		})
+	}
+}
+
+// resultOf returns a statement's rows, as in "1,a 2,NULL", or its error, as in "error 1062".
+func resultOf(ctx context.Context, db *sql.DB, statement string) string {
+	rows, err := readRows(ctx, db, statement)
+	var failed *mysql.MySQLError
+	switch {
+	case errors.As(err, &failed):
+		return fmt.Sprint("error ", failed.Number)
+	case err != nil:
+		return err.Error()
+	}
+	return strings.Join(rows, " ")
+}
+
+func readRows(ctx context.Context, db *sql.DB, statement string) (all []string, _ error) {
+	rows, err := db.QueryContext(ctx, statement)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = rows.Close() }()
+	columns, err := rows.Columns()
+	if err != nil {
+		return nil, err
+	}
+	values, targets := make([]sql.NullString, len(columns)), make([]any, len(columns))
+	for i := range values {
+		targets[i] = &values[i]
+	}
+	for rows.Next() {
+		if err := rows.Scan(targets...); err != nil {
+			return nil, err
+		}
+		var cells []string
+		for _, value := range values {
+			if !value.Valid {
+				value.String = "NULL"
+			}
+			cells = append(cells, value.String)
+		}
+		all = append(all, strings.Join(cells, ","))
+	}
+	return all, rows.Err()
+}
+
+func TestInsertAfterAResetAddsOneRow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
+		db := w.connect(t, nil)
+		wantResult(t, db, "CREATE TABLE orders (total INT)", "")
+		for range 5 {
+			w.resetConnections(t)
+			wantResult(t, db, "INSERT INTO orders VALUES (5)", "")
+		}
+		wantResult(t, db, "SELECT COUNT(total) FROM orders", "5")
+	})
+}
+
+func (w *world) resetConnections(t *testing.T) {
+	t.Helper()
+	if cut, err := w.sim.CutIdleConnections(0, simulator.CutKindReset); cut != 1 || err != nil {
+		t.Fatalf("CutIdleConnections = %d, %v; want 1", cut, err)
+	}
+}
+
+func wantResult(t *testing.T, db *sql.DB, statement, want string) {
+	t.Helper()
+	if got := resultOf(t.Context(), db, statement); got != want {
+		t.Fatalf("%s: got %q, want %q", statement, got, want)
+	}
+}
