@@ -250,3 +250,38 @@ func TestFaultStringShowsDefaults(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterFaultWithoutEffectIsReported(t *testing.T) {
+	t.Parallel()
+	const hint = `, but the fault failed no operation; select a write that Azure accepts, such as Method "PUT" and Path "privateEndpoints/*"`
+	for name, test := range map[string]struct {
+		fault simulator.Fault
+		fired int
+		want  string
+	}{
+		"used up by TiDB Cloud":      {simulator.Fault{Method: "POST"}, 1, "2 calls matched" + hint},
+		"used up by a rejected PUT":  {simulator.Fault{Method: "PUT"}, 1, "2 calls matched" + hint},
+		"follows the hint":           {simulator.Fault{Method: "PUT", Path: "privateEndpoints/*"}, 1, ""},
+		"skips the rejected PUT":     {simulator.Fault{Method: "PUT", Skip: 1}, 1, ""},
+		"fails one of its two calls": {simulator.Fault{Method: "PUT", Times: 2}, 2, ""},
+		"not used up":                {simulator.Fault{Path: "virtualNetworks/*", Times: 2}, 1, ""},
+		"unlimited":                  {simulator.Fault{Path: "virtualNetworks/*", Times: -1}, 1, ""},
+		"may miss":                   {simulator.Fault{Method: "PUT", MayMiss: true}, 1, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := simtest.New(t, simulator.Durations{})
+			defer w.Sim.ClearFaults()
+			test.fault.Later = true
+			if err := w.Sim.InjectFault(test.fault); err != nil {
+				t.Fatal(err)
+			}
+			w.TiDB("POST", "privateEndpointConnections", "{}")
+			w.ARM("PUT", w.Net+"/virtualNetworks/invalid", "{}")
+			w.PutEndpoint("orders", w.Cluster.ServiceID)
+			got := strings.TrimPrefix(strings.Join(w.Sim.UnfiredFaults(), "\n"), fmt.Sprintf("fault %s: ", test.fault))
+			if fired := w.Sim.Faults()[0].Fired; got != test.want || fired != test.fired {
+				t.Errorf("got %q and Fired %d, want %q and %d", got, fired, test.want, test.fired)
+			}
+		})
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -22,6 +23,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
 // paged serves a simulator with its page.
@@ -585,4 +587,37 @@ func FuzzHandler(f *testing.F) {
 			t.Error("the journal holds a secret")
 		}
 	})
+}
+
+func TestTruncateBreaksAnEmptyResponseOverASocket(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	id := addActiveEndpoint(t, w.Sim, w.Subnet)
+	server := httptest.NewServer(w.Sim)
+	defer server.Close()
+	if err := w.Sim.InjectFault(simulator.Fault{Kind: simulator.FaultKindTruncate, Times: -1}); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		method, path string
+		want         error
+	}{
+		{http.MethodDelete, id, io.ErrUnexpectedEOF}, // 202
+		{http.MethodDelete, id + "-missing", io.EOF}, // 204
+		{http.MethodHead, "/subscriptions/" + w.Sim.Account().SubscriptionID + "/resourceGroups/missing", io.EOF},
+	} {
+		r, err := http.NewRequestWithContext(t.Context(), test.method, server.URL+test.path+"?api-version=2024-03-01", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Set("Authorization", "Bearer "+w.Token)
+		resp, err := server.Client().Do(r)
+		if err == nil {
+			_, err = io.ReadAll(resp.Body)
+			_ = resp.Body.Close()
+		}
+		if !errors.Is(err, test.want) {
+			t.Errorf("%s %s: got %v, want %v", test.method, test.path, err, test.want)
+		}
+	}
 }

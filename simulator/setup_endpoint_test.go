@@ -311,3 +311,45 @@ func TestAuthorityFromSeed(t *testing.T) {
 		t.Error("the authority of another seed trusts the certificate")
 	}
 }
+
+func TestRejectedAddressChangeKeepsTheEndpointReachable(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	id := addActiveEndpoint(t, w.Sim, w.Subnet)
+	status, body, _ := w.ARM("PUT", id, fmt.Sprintf(`{"location":"eastus2","properties":{"subnet":{"id":%q},
+		"ipConfigurations":[{"name":"static","properties":{"privateIPAddress":"10.0.0.1"}}],
+		"manualPrivateLinkServiceConnections":[{"name":"orders","properties":{"privateLinkServiceId":%q}}]}}`, w.Subnet, w.Cluster.ServiceID))
+	if code := simtest.Code(body); status != 400 || code != "PrivateIPAddressInReservedRange" {
+		t.Fatalf("got %d %s, want the rejection of a reserved address", status, code)
+	}
+	network, _, _ := strings.Cut(w.Subnet, "/subnets/")
+	result, err := w.Sim.Apply("Reach", fmt.Appendf(nil, `{"networkId":%q,"address":"10.0.0.4:4000"}`, network))
+	if err != nil || !strings.Contains(string(result), w.Cluster.ClusterID) {
+		t.Errorf("Reach = %s, %v; want cluster %s", result, err, w.Cluster.ClusterID)
+	}
+}
+
+func TestStaticAddressLeavesLowerAddressesFree(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	for i, address := range []string{"", "10.0.0.9", ""} {
+		if _, err := w.Sim.AddEndpoint(simulator.Endpoint{Name: fmt.Sprint("orders-", i), SubnetID: w.Subnet, PrivateIPAddress: address}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := w.Sim.Snapshot().PrivateEndpoints[2].PrivateIPAddress; got != "10.0.0.5" {
+		t.Errorf("got %s, want 10.0.0.5", got)
+	}
+}
+
+func TestDisconnectConnectionIsIdempotent(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	id := addActiveEndpoint(t, w.Sim, w.Subnet)
+	for call := range 2 {
+		err := w.Sim.DisconnectConnection(id)
+		if got := bothSides(w.Sim, id); err != nil || got != "Succeeded Disconnected ACTIVE" {
+			t.Errorf("call %d: got %q, %v; want a Disconnected endpoint", call, got, err)
+		}
+	}
+}

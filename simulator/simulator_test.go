@@ -383,3 +383,29 @@ func TestRefusedLeavesNothing(t *testing.T) {
 		t.Errorf("a refused request is saved:\n%s\n%s", saved, savedAfter)
 	}
 }
+
+func TestViewerCannotChangeNodeGroups(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	viewer := w.Sim.AddAPIKey(simulator.RoleProjectViewer)
+	groups := "clusters/" + w.Cluster.ClusterID + "/tidbNodeGroups"
+	for method, path := range map[string]string{"POST": groups, "PATCH": groups + "/" + w.Cluster.NodeGroupID} {
+		if status, body := w.TiDBAs(viewer, method, path, `{"nodeCount":3}`); status != 403 {
+			t.Errorf("%s: got %d %v, want 403", method, status, body)
+		}
+	}
+}
+
+func TestClusterCreatedThroughTheAPIGetsItsService(t *testing.T) {
+	t.Parallel()
+	w := simtest.New(t, simulator.Durations{})
+	status, body := w.TiDBAs(w.Sim.Account().APIKey, "POST", "clusters", `{"displayName":"orders","regionId":"azure-eastus2",
+		"tidbNodeSetting":{"tidbNodeGroups":[{"nodeCount":1}]},"tikvNodeSetting":{"nodeCount":3,"nodeSpecKey":"8C32G","storageSizeGi":200}}`)
+	if status != 200 {
+		t.Fatalf("got %d %v, want 200", status, body)
+	}
+	w.Sim.Advance(time.Hour)
+	if got := w.Sim.Snapshot().Clusters[1].NodeGroups[0].ServiceState; got != "ACTIVE" {
+		t.Errorf("the service is %s, want ACTIVE", got)
+	}
+}
