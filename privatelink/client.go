@@ -69,7 +69,8 @@ type ClientOptions struct {
 	//
 	// Retry.TryTimeout also limits each attempt to get a token, unless the credential has an
 	// Authenticate method, as azidentity's device code and browser credentials do. A person then
-	// has as much time to sign in as the caller's context allows.
+	// has as much time to sign in as the caller's context allows. Without a valid token, azcore
+	// makes a call wait for another call's sign-in, even after its own context has ended.
 	//
 	// APIVersion selects the version of Microsoft.Network only. If it is empty and a region does not
 	// offer the default version yet, the client falls back to version 2024-05-01.

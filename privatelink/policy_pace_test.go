@@ -1,7 +1,11 @@
 package privatelink_test
 
 import (
+	"context"
+	"errors"
+	"io"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -68,4 +72,43 @@ func TestReadsArePaced(t *testing.T) {
 			})
 		})
 	}
+}
+
+// reportedBudget is an Azure that reports this number of remaining reads.
+type reportedBudget string
+
+func (b *reportedBudget) Do(req *http.Request) (*http.Response, error) {
+	header := http.Header{"X-Ms-Ratelimit-Remaining-Subscription-Reads": {string(*b)}}
+	return &http.Response{StatusCode: http.StatusOK, Request: req, Header: header, Body: io.NopCloser(strings.NewReader(`{"value":[]}`))}, nil
+}
+
+func TestPacingLeavesNothingReserved(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var budget reportedBudget
+		client := newClient(&budget)
+		// read sends reads one after the other, and compares their total duration.
+		read := func(situation string, n int, timeout, want time.Duration, wantErr error) {
+			start := time.Now()
+			for range n {
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
+				_, err := client.NewListPrivateEndpointsPager(subscription, nil).NextPage(ctx)
+				if cancel(); !errors.Is(err, wantErr) {
+					t.Fatalf("%s: got %v, want %v", situation, err, wantErr)
+				}
+			}
+			if took := time.Since(start); took != want {
+				t.Errorf("%s: took %v, want %v", situation, took, want)
+			}
+		}
+		const ms = time.Millisecond
+		budget = "50"
+		read("enough budget", 5, time.Minute, 0, nil)
+		budget = "49"
+		read("low budget", 5, time.Minute, 3*40*ms, nil)
+		read("giving up", 10, ms, 10*ms, context.DeadlineExceeded)
+		read("after others gave up", 1, time.Minute, 30*ms, nil)
+		budget = ""
+		read("no further report", 300, time.Minute, 10*time.Second, nil)
+	})
 }
