@@ -623,3 +623,13 @@ func TestFinalizerPostponesARateLimitedSecondReadOfARejectedID(t *testing.T) {
 		w.wantNothingLeft()
 	})
 }
+
+func TestProxyPageWithStatus200LeavesNoHalfConnection(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		connected := w.connect(w.Spec)
+		client := w.process(w.on(toTiDB, not(gets)).respond(fixture.Respond(http.StatusOK, "<html>Blocked by policy</html>")))
+		wantCode(t, client.Disconnect(t.Context(), w.Spec, nil), endpoint.CodeUnavailable)
+		w.wantWorking(connected)
+	})
+}
