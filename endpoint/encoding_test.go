@@ -175,3 +175,29 @@ func TestValuesInLogs(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredEndpointResumesAfterItsCreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds := fixture.ForTest(t, nil)
+		clouds.Spec.Tags = map[string]string{"team": "not-for-logs"}
+		service, err := clouds.Client.Service(t.Context(), clouds.Spec.NodeGroup, nil)
+		fixture.Check(t, err)
+		created, err := service.CreateEndpoint(t.Context(), clouds.Spec, nil)
+		fixture.Check(t, err)
+		loaded := wantRoundTrip(t, created)
+		if _, text := throughJSON(t, created); strings.Contains(text, "not-for-logs") {
+			t.Errorf("the JSON contains a tag: %s", text)
+		}
+		if got := loaded.FullSpec().NodeGroup; got != clouds.Spec.NodeGroup {
+			t.Errorf("FullSpec has the node group %v, want %v", got, clouds.Spec.NodeGroup)
+		}
+
+		connected, err := clouds.Client.Connect(t.Context(), loaded.Spec(), nil)
+		fixture.Check(t, err)
+		clouds.Simulator.Journal().AssertWrites(t, "PUT privateEndpoints/tidb", "POST privateEndpointConnections")
+		if _, text := throughJSON(t, connected); !strings.HasSuffix(text, `"State":"Active"}`) {
+			t.Errorf("the JSON of a listed endpoint has a new field: %s", text)
+		}
+	})
+}
