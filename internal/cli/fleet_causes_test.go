@@ -315,3 +315,25 @@ func TestFleetGroupsCausesAroundDeletions(t *testing.T) {
 		s.wantTimes(result, map[string]int{"ScopeLocked": 1, "and 1 more (svc-1): ": 1, "Timed out": 1})
 	})
 }
+
+func TestFleetReplacementThatTimesOutStatesWhatRemains(t *testing.T) {
+	t.Parallel()
+	cases := testsize.Table(t)
+	for _, test := range []struct{ name, state, fault, timeout, remains string }{
+		{"reserved name", "Rejected", "method=PUT status=409 code=PrivateEndpointAlreadyExists", "15m", "no registration was listed"},
+		{"outage", "Disconnected", "cloud=tidbcloud method=DELETE status=503", "200s", "but the private endpoint remains in Azure"},
+	} {
+		for _, n := range []int{1, 20} {
+			cases.Add(fmt.Sprintf("%s, %d entries", test.name, n), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					s := newSpecTest(t)
+					s.play(fmt.Sprintf("> repeat %d sim AddEndpoint name=svc-%%d subnetId=$SUBNET state=%s\n> sim InjectFault times=-1 %s\n", n, test.state, test.fault))
+					s.writeFleet(numberedEntries(n, "maxReplacements: 1"))
+					_, causes, _ := strings.Cut(s.screen("fleet -f $DIR/fleet.yaml --timeout "+test.timeout), "Error:")
+					s.wantTimes(causes, map[string]int{test.remains: 1, "fleet file entry": 1, "and 19 more: ": min(1, n-1), "Timed out": 1})
+				})
+			})
+		}
+	}
+	cases.Run()
+}
