@@ -1,0 +1,104 @@
+package fleetrun
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+)
+
+// defaultFlag is a CLI flag that looks like a filter, but only sets a default for the entries.
+type defaultFlag struct {
+	name, field, given string
+	of                 func(settings) string
+}
+
+// defaultFlags returns the flags of this kind that are set.
+func (o Options) defaultFlags() []defaultFlag {
+	return slices.DeleteFunc([]defaultFlag{
+		{"cluster", "cluster", o.Flags.Cluster, func(s settings) string { return s.Cluster }},
+		{"node-group", "nodeGroup", o.Flags.NodeGroup, func(s settings) string { return s.NodeGroup }},
+		{"subscription", "subscription", o.Flags.Subscription, func(s settings) string { return s.Subscription }},
+		{"resource-group", "resourceGroup", o.Flags.ResourceGroup, func(s settings) string { return s.ResourceGroup }},
+		{"subnet", "subnet", o.Subnet, func(s settings) string { return s.Subnet }},
+	}, func(flag defaultFlag) bool { return flag.given == "" })
+}
+
+// contradicts reports whether the settings have another value than the flag.
+func (f defaultFlag) contradicts(s settings) bool {
+	return f.of(s) != "" && !strings.EqualFold(f.of(s), f.given)
+}
+
+// checkFlags rejects flags that contradict the file's defaults. Letting either one override the other
+// could send the whole fleet to a cluster or network that the user did not intend.
+func (r *Run) checkFlags() error {
+	var problems fleetdoc.Problems
+	defaults := settings{}.with(r.file.Defaults)
+	for _, flag := range r.options.defaultFlags() {
+		if flag.contradicts(defaults) {
+			problems.Add(r.file.WhereDefaults(), problem.Usagef("%s is %q, but --%s is %q; remove one of them", flag.field, flag.of(defaults), flag.name, flag.given))
+		}
+	}
+	return problems.Rejection()
+}
+
+// unused reports whether every entry overrides a flag.
+func (r *Run) unused(flag defaultFlag) bool {
+	shared := r.options.shared(r.file)
+	uses := func(e fleetdoc.Entry) bool { return strings.EqualFold(flag.of(shared.with(e)), flag.given) }
+	return len(r.file.Endpoints) > 0 && !slices.ContainsFunc(r.file.Endpoints, uses)
+}
+
+// UnusedFlags returns a warning for each flag that every entry overrides. [Run.Warnings] includes them.
+func (r *Run) UnusedFlags() (warnings []Warning) {
+	for _, flag := range r.options.defaultFlags() {
+		if r.unused(flag) {
+			warnings = append(warnings, Warning{Text: failure.Advicef(
+				"every entry overrides --%s; the flag only sets a default, and does not limit which endpoints are connected or deleted", flag.name)})
+		}
+	}
+	return warnings
+}
+
+// OutsideFlags returns one warning if the run would delete endpoints that a flag seems to exclude. It omits
+// the flags of [Run.UnusedFlags]. [Run.Warnings] does not include this warning, because scripts read that list.
+func (r *Run) OutsideFlags() []Warning {
+	if r.CheckLimit() != nil {
+		return nil // nothing is deleted
+	}
+	var flags []string
+	names := map[string]string{} // by resource ID
+	for _, flag := range slices.DeleteFunc(r.options.defaultFlags(), r.unused) {
+		for _, target := range r.deletions.Targets {
+			if id := target.Spec.EndpointID; target.Err == nil && flag.contradicts(r.placeOf(target.Spec)) {
+				flags, names[id.String()] = append(flags, "--"+flag.name), id.ResourceGroupName+"/"+id.Name
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	text := failure.Advicef("the deletions include endpoints outside %s, because flags only set defaults: ", strings.Join(slices.Compact(flags), " or "))
+	return []Warning{{Text: text + listOf(slices.Collect(maps.Values(names)))}}
+}
+
+// placeOf returns where an endpoint to delete is, for comparison with the flags.
+func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
+	s.Cluster, s.NodeGroup = spec.NodeGroup.Cluster, spec.NodeGroup.ID
+	s.Subscription, s.ResourceGroup = spec.EndpointID.SubscriptionID, spec.EndpointID.ResourceGroupName
+	if r.options.Prune {
+		return s // a move to another subnet ends by pruning the endpoints in the old subnet
+	}
+	// VNET/SUBNET can be in another resource group for each entry, so only its two names are compared.
+	actual := spec.SubnetID
+	group := locate.Names{Subscription: actual.SubscriptionID, ResourceGroup: actual.ResourceGroupName}
+	if given, err := group.SubnetID(locate.Defaults{}, r.options.Subnet); err == nil && !given.Equal(actual) {
+		s.Subnet = actual.String()
+	}
+	return s
+}
