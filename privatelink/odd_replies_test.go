@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -87,5 +89,27 @@ func TestOddResumeTokens(t *testing.T) {
 		if !errors.Is(err, privatelink.ErrInvalidArgument) {
 			t.Errorf("%.80s: error %v, want ErrInvalidArgument", token, err)
 		}
+	}
+}
+
+func TestUnusableResponsesToNetworkReadsAreErrors(t *testing.T) {
+	t.Parallel()
+	responding := func(path string, status int, body string) *privatelink.Client {
+		return newClient(&script{replies: []reply{{line: "GET " + path, status: status, body: body}}})
+	}
+	const (
+		availability = groupPath + "virtualNetworks/main/checkIPAddressAvailability"
+		group        = groupPath + "applicationSecurityGroups/db"
+		another      = `{"id":"/another","location":"westus"}`
+	)
+	if _, err := responding(availability, 200, another).GetIPAddressAvailability(t.Context(), mustSubnet(), "10.0.0.9", nil); !errors.Is(err, privatelink.ErrTemporary) {
+		t.Errorf("no availability: got %v, want ErrTemporary", err)
+	}
+	if _, err := responding(group, 200, another).GetApplicationSecurityGroupLocation(t.Context(), group, nil); !errors.Is(err, privatelink.ErrTemporary) {
+		t.Errorf("another security group: got %v, want ErrTemporary", err)
+	}
+	_, err := responding(groupPath+"virtualNetworks/main", 400, `{"error":{"code":"TooManyRequests"}}`).GetSubnet(t.Context(), mustSubnet(), nil)
+	if rejected := new(azcore.ResponseError); !errors.As(err, &rejected) || rejected.ErrorCode != "TooManyRequests" {
+		t.Errorf("throttling without status 429: got %v, want Azure's error", err)
 	}
 }

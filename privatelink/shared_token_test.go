@@ -60,3 +60,27 @@ func TestOneTokenForAll(t *testing.T) {
 		}
 	})
 }
+
+// tenantCredential issues tokens that show their tenant.
+type tenantCredential struct{}
+
+func (tenantCredential) GetToken(_ context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+	return azcore.AccessToken{Token: "token-" + options.TenantID, ExpiresOn: time.Now().Add(time.Hour)}, nil
+}
+
+func TestAuxiliaryTenantGetsItsOwnToken(t *testing.T) {
+	t.Parallel()
+	azure := &script{replies: []reply{{line: "GET /subscriptions/" + subscription + "/providers/Microsoft.Network/privateEndpoints", status: 200, body: `{"value":[]}`}}}
+	var options privatelink.ClientOptions
+	options.Transport, options.AuxiliaryTenants = azure, []string{"other"}
+	client, err := privatelink.NewClient(tenantCredential{}, &options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.NewListPrivateEndpointsPager(subscription, nil).NextPage(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := azure.headers[0].Get("X-Ms-Authorization-Auxiliary"); got != "Bearer token-other" {
+		t.Errorf("the auxiliary tenant got %q, want its own token", got)
+	}
+}

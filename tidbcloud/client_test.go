@@ -1,6 +1,7 @@
 package tidbcloud_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/log"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -167,5 +169,19 @@ func TestLogHoldsNoSecret(t *testing.T) {
 		if strings.Contains(b.String(), secret) {
 			t.Errorf("%q in the log:\n%s", secret, b.String())
 		}
+	}
+}
+
+func TestTracedRequestReturnsANetworkError(t *testing.T) {
+	t.Parallel()
+	reset := errors.New("connection reset by peer")
+	start := func(ctx context.Context, _ string, _ *tracing.SpanOptions) (context.Context, tracing.Span) {
+		return ctx, tracing.Span{}
+	}
+	var options tidbcloud.ClientOptions
+	options.Transport, options.Retry.MaxRetries = replies(reply{Err: reset}), -1
+	options.TracingProvider = tracing.NewProvider(func(string, string) tracing.Tracer { return tracing.NewTracer(start, nil) }, nil)
+	if _, err := mustClient(t, &options).GetCluster(t.Context(), clusterID, nil); !errors.Is(err, reset) {
+		t.Errorf("got %v, want %v", err, reset)
 	}
 }

@@ -122,3 +122,31 @@ func TestClusterChangesRefused(t *testing.T) {
 		}
 	}
 }
+
+func clusterInState(state string) reply {
+	return reply{Body: `{"clusterId":"` + clusterID + `","state":"` + state + `"}`}
+}
+
+func TestUpdateFailsIfEveryTryHasFailed(t *testing.T) {
+	t.Parallel()
+	for _, state := range []string{"ACTIVE", "MAINTENANCE"} {
+		client := newClient(t, &script{answer: func(request sent) reply {
+			if request.Method == "PATCH" {
+				return unavailable
+			}
+			return clusterInState(state)
+		}})
+		if _, err := client.BeginUpdateCluster(t.Context(), clusterID, tidbcloud.ClusterUpdate{DisplayName: "renamed"}, nil); !errors.Is(err, tidbcloud.ErrTemporary) {
+			t.Errorf("state %s: got %v, want ErrTemporary", state, err)
+		}
+	}
+}
+
+func TestStateBeforeAnUpdateDoesNotFinishIt(t *testing.T) {
+	t.Parallel()
+	update := tidbcloud.ClusterUpdate{TidbNodeSetting: tidbcloud.TidbNodeSetting{NodeSpecKey: "16C64G"}}
+	poller, err := newClient(t, replies(clusterInState("ACTIVE"))).BeginUpdateCluster(t.Context(), clusterID, update, nil)
+	if err != nil || poller.Done() {
+		t.Errorf("got the error %v or a finished poller, want a running update", err)
+	}
+}

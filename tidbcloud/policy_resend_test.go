@@ -34,6 +34,7 @@ func TestResend(t *testing.T) {
 		{"503 with Retry-After", reply{Status: http.StatusServiceUnavailable, Header: map[string]string{"Retry-After-Ms": "1"}}, 1, 2},
 		{"408", refuse(http.StatusRequestTimeout, ``), 1, 2},
 		{"lost reply", reply{Err: errors.New("connection reset by peer")}, 1, 2},
+		{"reset connection", reply{Err: &net.OpError{Op: "read", Err: errors.New("connection reset by peer")}}, 1, 2},
 		{"no connection", reply{Err: &net.OpError{Op: "dial", Err: errors.New("connection refused")}}, 2, 2},
 		{"400", refuse(http.StatusBadRequest, `{"code":3,"message":"bad"}`), 1, 1},
 	}

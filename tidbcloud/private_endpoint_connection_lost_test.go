@@ -1,6 +1,8 @@
 package tidbcloud_test
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -76,5 +78,25 @@ func TestLostCreate(t *testing.T) {
 				t.Errorf("%+v, %v, want the one of %+v", connection, err, there)
 			}
 		})
+	}
+}
+
+func TestFailedRegistrationFindsOnlyItsOwnConnection(t *testing.T) {
+	t.Parallel()
+	for _, listed := range []struct {
+		id, address, state string
+		want               error
+	}{
+		{endpointID, parameters.PrivateIPAddress, "ACTIVE", nil},
+		{endpointID, parameters.PrivateIPAddress, "DISCOVERED", tidbcloud.ErrTemporary},
+		{endpointID + "-theirs", parameters.PrivateIPAddress, "ACTIVE", tidbcloud.ErrTemporary},
+		{endpointID, "10.1.2.5", "ACTIVE", tidbcloud.ErrTemporary},
+	} {
+		list := fmt.Sprintf(`{"privateEndpointConnections":[{"privateEndpointConnectionId":"3","endpointId":%q,"privateIpAddress":%q,"endpointState":%q}]}`,
+			listed.id, listed.address, listed.state)
+		client := newClient(t, replies(unavailable, reply{Body: list}))
+		if _, err := client.CreatePrivateEndpointConnection(t.Context(), clusterID, nodeGroupID, parameters, nil); !errors.Is(err, listed.want) {
+			t.Errorf("%+v: got %v", listed, err)
+		}
 	}
 }

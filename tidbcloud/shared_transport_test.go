@@ -37,3 +37,24 @@ func TestClientsShareConnections(t *testing.T) {
 		t.Errorf("40 clients opened %d connections", n)
 	}
 }
+
+// mockTransport replaces http.DefaultTransport, as httpmock.Activate does.
+type mockTransport struct{ *script }
+
+func (m mockTransport) RoundTrip(req *http.Request) (*http.Response, error) { return m.Do(req) }
+
+func TestClientUsesAReplacedDefaultTransport(t *testing.T) {
+	original := http.DefaultTransport
+	t.Cleanup(func() { http.DefaultTransport = original })
+	http.DefaultTransport = mockTransport{replies(clusterInState("PAUSED"))}
+	if _, err := tidbcloud.NewClient(newCredential(t), nil); err != nil {
+		t.Fatal(err)
+	}
+	// A client that missed the mock must not reach the real service.
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	defer server.Close()
+	got, err := mustClient(t, &tidbcloud.ClientOptions{Endpoint: server.URL}).GetCluster(t.Context(), clusterID, nil)
+	if err != nil || got.State != tidbcloud.ClusterStatePaused {
+		t.Errorf("got %q and %v, want the mock's cluster", got.State, err)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -77,6 +78,12 @@ var operations = []struct {
 		_, err := c.BeginCreateCluster(ctx, newCluster(), nil)
 		return err
 	}, sent{"POST", clusters, newClusterBody}},
+	{"BeginCreateCluster port", func(ctx context.Context, c *tidbcloud.Client) error {
+		custom := newCluster()
+		custom.Port = 4100
+		_, err := c.BeginCreateCluster(ctx, custom, nil)
+		return err
+	}, sent{"POST", clusters, strings.Replace(newClusterBody, "4000", "4100", 1)}},
 	{"ValidateCluster", func(ctx context.Context, c *tidbcloud.Client) error {
 		return c.ValidateCluster(ctx, newCluster(), nil)
 	}, sent{"POST", clusters + "?validateOnly=true", newClusterBody}},
@@ -111,6 +118,15 @@ var operations = []struct {
 		_, err := c.BeginUpdateCluster(ctx, clusterID, tidbcloud.ClusterUpdate{TiflashNodeSetting: tidbcloud.StorageNodeSetting{NodeCount: 2, NodeSpecKey: "8C64G", StorageSizeGi: 500}}, nil)
 		return err
 	}, sent{"PATCH", cluster, `{"tiflashNodeSetting":{"nodeCount":2,"nodeSpecKey":"8C64G","storageSizeGi":500}}`}},
+	{"BeginUpdateCluster node size", func(ctx context.Context, c *tidbcloud.Client) error {
+		_, err := c.BeginUpdateCluster(ctx, clusterID, tidbcloud.ClusterUpdate{TidbNodeSetting: tidbcloud.TidbNodeSetting{NodeSpecKey: "16C64G"}}, nil)
+		return err
+	}, sent{"PATCH", cluster, `{"tidbNodeSetting":{"nodeSpecKey":"16C64G"}}`}},
+	{"BeginUpdateCluster node count", func(ctx context.Context, c *tidbcloud.Client) error {
+		setting := tidbcloud.TidbNodeSetting{TidbNodeGroups: []tidbcloud.NodeGroup{{NodeCount: 7}}}
+		_, err := c.BeginUpdateCluster(ctx, clusterID, tidbcloud.ClusterUpdate{TidbNodeSetting: setting}, nil)
+		return err
+	}, sent{"PATCH", cluster, `{"tidbNodeSetting":{"tidbNodeGroups":[{"nodeCount":7}]}}`}},
 	{"ListNodeGroups", func(ctx context.Context, c *tidbcloud.Client) error {
 		_, err := c.NewListNodeGroupsPager(clusterID, &tidbcloud.ListNodeGroupsOptions{PageSize: 5}).NextPage(ctx)
 		return err
