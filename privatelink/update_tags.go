@@ -47,7 +47,8 @@ func (o *BeginUpdatePrivateEndpointTagsOptions) matches(stored object) bool {
 // permission. The method therefore reads the endpoint and writes it back with If-Match. If the
 // endpoint changes in between, nothing is written and the error matches [ErrConflict].
 //
-// A stale read can also cause [ErrConflict], or a result that still has the old tags.
+// A stale read can also cause [ErrConflict], or a result that still has the old tags. After a lost
+// response, the retry can fail with ErrConflict although the tags were written.
 //
 // The error matches [ErrNotFound] if the endpoint does not exist, and [ErrInvalidArgument] if the
 // tags are invalid.
