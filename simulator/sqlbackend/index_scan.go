@@ -44,12 +44,7 @@ func (s indexScan) LookupPartitions(ctx *sql.Context, lookup sql.IndexLookup) (s
 	if !ok || len(ranges) == 0 || !scannable(index, schema) {
 		return s.source.LookupPartitions(ctx, lookup)
 	}
-	columns := index.ExtendedExprs() // the ranges of a foreign key also cover the primary key
-	for i, column := range columns {
-		if at := positionOf(column, schema); at >= 0 {
-			columns[i] = expression.NewGetField(at, schema[at].Type, schema[at].Name, schema[at].Nullable)
-		}
-	}
+	columns := inSchema(index.ExtendedExprs(), schema) // the ranges of a foreign key also cover the primary key
 	filter, err := expression.NewRangeFilterExpr(columns, ranges)
 	if err != nil {
 		return nil, err

@@ -1,8 +1,11 @@
 package sqlbackend
 
 import (
+	"slices"
+
 	"github.com/dolthub/go-mysql-server/memory"
 	"github.com/dolthub/go-mysql-server/sql"
+	"github.com/dolthub/go-mysql-server/sql/expression"
 )
 
 // wrappedProvider works around two defects of the in-memory tables in go-mysql-server v0.20.0. See
@@ -69,6 +72,33 @@ func (t *wrappedTable) RewriteInserter(
 func (t *wrappedTable) BuildIndex(ctx *sql.Context, index sql.IndexDef) (sql.RowInserter, error) {
 	inserter, err := t.Table.BuildIndex(ctx, index)
 	return t.wrapInserter(inserter, t.PrimaryKeySchema()), err
+}
+
+// AddColumn also updates the positions that the indexes store. Otherwise, the engine fills their entries
+// from other columns, and panics if those have another type.
+func (t *wrappedTable) AddColumn(ctx *sql.Context, column *sql.Column, order *sql.ColumnOrder) error {
+	if err := t.Table.AddColumn(ctx, column, order); err != nil {
+		return err
+	}
+	indexes, err := t.GetIndexes(ctx)
+	for _, each := range indexes {
+		if index, ok := each.(*memory.Index); ok {
+			index.Exprs = inSchema(index.Exprs, t.PrimaryKeySchema().Schema)
+		}
+	}
+	return err
+}
+
+// inSchema returns the columns of an index with their positions in the schema.
+func inSchema(columns []sql.Expression, schema sql.Schema) []sql.Expression {
+	columns = slices.Clone(columns)
+	for i, column := range columns {
+		field, ok := column.(*expression.GetField)
+		if at := positionOf(column, schema); ok && at >= 0 {
+			columns[i] = field.WithIndex(at)
+		}
+	}
+	return columns
 }
 
 // positionOf returns the position of an index's column in the schema, or -1. It searches by name,
