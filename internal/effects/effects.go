@@ -30,6 +30,8 @@ type Endpoint struct {
 	ChangeTried bool
 	// CreationTried means that a creation or repair was sent, even if Azure rejected it.
 	CreationTried bool
+	// RepairTried means that one of those requests was for an existing private endpoint.
+	RepairTried bool
 	// Created and Registered mean that a cloud accepted the step, and that no deletion followed.
 	Created, Registered bool
 	// PrivateEndpoint and Registration are the outcomes of the deletions in Azure and in TiDB Cloud.
