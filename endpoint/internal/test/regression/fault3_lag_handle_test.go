@@ -438,3 +438,17 @@ func TestEndpointThatWasAcceptedOnAStaleReadIsKept(t *testing.T) {
 	})
 	cases.Run()
 }
+
+func TestCreateEndpointWithAShortDeadlineWaitsForTheAddress(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		client := w.process(w.on(readsInterface).enableFor(time.Minute).respond(azureNotFound))
+		service, err := client.Service(t.Context(), w.Spec.NodeGroup, nil)
+		check(t, err)
+		created, err := service.CreateEndpoint(w.within(3*time.Minute), w.Spec, nil)
+		check(t, err)
+		if got, want := created.Snapshot().PrivateIPAddress, w.privateEndpoint().PrivateIPAddress; got != want {
+			t.Errorf("got the IP address %q, want %q", got, want)
+		}
+	})
+}
