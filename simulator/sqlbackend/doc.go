@@ -16,7 +16,8 @@
 // separate database, which keeps its data until [Server.Close].
 //
 // The databases use github.com/dolthub/go-mysql-server, which implements the MySQL protocol and
-// much of its SQL. VERSION() reports TiDB, but TiDB's extensions are not supported.
+// much of its SQL. VERSION() reports TiDB, but TiDB's extensions are not supported. The engine logs
+// every connection with github.com/sirupsen/logrus. To silence it, call logrus.SetOutput(io.Discard).
 //
 // This package is a separate module, so that only its users depend on the SQL engine.
 package sqlbackend

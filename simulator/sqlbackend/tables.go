@@ -52,6 +52,7 @@ func (t *wrappedTable) IndexedAccess(ctx *sql.Context, lookup sql.IndexLookup) s
 }
 
 func (t *wrappedTable) GetForeignKeyEditor(ctx *sql.Context) sql.ForeignKeyEditor {
+	t.refreshIndexes(ctx) // a failed ALTER TABLE restores the columns, but not the indexes
 	return t.wrapEditor(t.Table.GetForeignKeyEditor(ctx), t.PrimaryKeySchema())
 }
 
@@ -74,19 +75,42 @@ func (t *wrappedTable) BuildIndex(ctx *sql.Context, index sql.IndexDef) (sql.Row
 	return t.wrapInserter(inserter, t.PrimaryKeySchema()), err
 }
 
-// AddColumn also updates the positions that the indexes store. Otherwise, the engine fills their entries
-// from other columns, and panics if those have another type.
 func (t *wrappedTable) AddColumn(ctx *sql.Context, column *sql.Column, order *sql.ColumnOrder) error {
-	if err := t.Table.AddColumn(ctx, column, order); err != nil {
-		return err
-	}
-	indexes, err := t.GetIndexes(ctx)
+	err := t.Table.AddColumn(ctx, column, order)
+	t.refreshIndexes(ctx)
+	return err
+}
+
+func (t *wrappedTable) ModifyColumn(ctx *sql.Context, name string, column *sql.Column, order *sql.ColumnOrder) error {
+	err := t.Table.ModifyColumn(ctx, name, column, order)
+	t.refreshIndexes(ctx)
+	return err
+}
+
+// refreshIndexes corrects the column positions that the indexes store for their keys and for the primary key.
+// With old positions, the engine fills the entries from other columns, or panics. It writes only what is out
+// of date, because other connections read the indexes while they prepare statements.
+func (t *wrappedTable) refreshIndexes(ctx *sql.Context) {
+	schema := t.PrimaryKeySchema()
+	indexes, _ := t.GetIndexes(ctx) // never fails
 	for _, each := range indexes {
-		if index, ok := each.(*memory.Index); ok {
-			index.Exprs = inSchema(index.Exprs, t.PrimaryKeySchema().Schema)
+		index, ok := each.(*memory.Index)
+		if !ok {
+			continue
+		}
+		if columns := inSchema(index.Exprs, schema.Schema); !slices.Equal(columns, index.Exprs) {
+			index.Exprs = columns
+		}
+		hasKey := len(schema.PkOrdinals) > 0 // foreign keys still need a primary key that was dropped
+		if hasKey && !sameKey(index.Tbl.PrimaryKeySchema(), schema) {
+			index.Tbl = t.Table
 		}
 	}
-	return err
+}
+
+// sameKey reports whether two versions of a schema have their primary key in the same place.
+func sameKey(a, b sql.PrimaryKeySchema) bool {
+	return len(a.Schema) == len(b.Schema) && slices.Equal(a.PkOrdinals, b.PkOrdinals)
 }
 
 // inSchema returns the columns of an index with their positions in the schema.
@@ -94,7 +118,7 @@ func inSchema(columns []sql.Expression, schema sql.Schema) []sql.Expression {
 	columns = slices.Clone(columns)
 	for i, column := range columns {
 		field, ok := column.(*expression.GetField)
-		if at := positionOf(column, schema); ok && at >= 0 {
+		if at := positionOf(column, schema); ok && at >= 0 && at != field.Index() {
 			columns[i] = field.WithIndex(at)
 		}
 	}
