@@ -44,7 +44,7 @@ func TestErrorReplies(t *testing.T) {
 		{"limit in the details", 409, `{"error":{"code":"Odd","message":"m","details":[{"code":"QuotaExceeded","message":"The subscription has reached its limit of 65536."}]}}`, nil, "High Scale Private Endpoints"},
 		{"limit of requests", 429, `{"error":{"code":"SubscriptionRequestsThrottled","message":"Number of requests exceeded the limit"}}`, privatelink.ErrRateLimited, "Azure is throttling requests"},
 		{"limit of unknown requests", 429, `{"error":{"code":"Odd","message":"the limit is exceeded"}}`, privatelink.ErrRateLimited, "Azure is throttling requests"},
-		{"precondition", 412, `{"error":{"code":"PreconditionFailed","message":"Precondition failed.","details":[{"code":"PreconditionFailedEtagMismatch","message":"Etag X"}]}}`, privatelink.ErrConflict, "(PreconditionFailedEtagMismatch: Etag X); another client modified"},
+		{"precondition", 412, `{"error":{"code":"PreconditionFailed","message":"Precondition failed.","details":[{"code":"PreconditionFailedEtagMismatch","message":"Etag X"}]}}`, privatelink.ErrConflict, "(PreconditionFailedEtagMismatch: Etag X); the resource changed"},
 		{"redirect", 302, ``, nil, "does not follow redirects"},
 		{"server", 503, ``, nil, "try again later"},
 		{"code of another type", 400, `{"error":{"code":7,"message":"m","details":{"a":1}}}`, nil, endpointPath + ": 400: m"},

@@ -90,7 +90,7 @@ func remedyForThrottling(resp *http.Response) failure.Advice {
 
 const remedyMFA = "sign in to Azure again with multifactor authentication, then retry"
 
-const remedyConflict = "another client modified the resource at the same time; try again"
+const remedyConflict = "the resource changed after it was read; try again"
 
 const (
 	remedyLocked = "if the management lock is no longer needed, ask an Owner or User Access Administrator to remove it, then try again"

@@ -172,7 +172,7 @@ func TestRepairRefusals(t *testing.T) {
 	}{
 		{"missing", []reply{{"GET " + endpointPath, 404, nil, `{"error":{"code":"ResourceNotFound","message":"m"}}`}}, privatelink.ErrNotFound, "404 ResourceNotFound"},
 		{"changed meanwhile", []reply{getReply, {"PUT " + endpointPath, 412, nil, `{"error":{"code":"PreconditionFailed","message":"Precondition failed.","details":[]}}`}},
-			privatelink.ErrConflict, "another client modified the resource"},
+			privatelink.ErrConflict, "the resource changed after it was read"},
 		{"not an object", []reply{{"GET " + endpointPath, 200, nil, `[]`}}, nil, "not a JSON object"},
 		{"null", []reply{{"GET " + endpointPath, 200, nil, `null`}}, nil, "not a JSON object"},
 		{"odd properties", []reply{{"GET " + endpointPath, 200, nil, `{"properties":[]}`}}, nil, "the properties field"},
