@@ -14,6 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // beforeRead runs a function before the first request whose path has a suffix.
@@ -46,6 +47,11 @@ func TestAuditWithdrawsAnOutdatedVerdict(t *testing.T) {
 				return err
 			}
 			return e.Endpoint.Accept(ctx, nil)
+		}, endpoint.StatePending, false},
+		"accepted without an IP address": {func(ctx context.Context, c *endpointtest.Clouds) error {
+			parameters := tidbcloud.CreatePrivateEndpointConnectionParameters{EndpointID: c.Spec.ID().String()}
+			_, err := c.TiDB.CreatePrivateEndpointConnection(ctx, c.Spec.NodeGroup.Cluster, c.Spec.NodeGroup.ID, parameters, nil)
+			return err
 		}, endpoint.StatePending, false},
 		"re-created": {func(ctx context.Context, c *endpointtest.Clouds) error {
 			if _, err := c.Azure.BeginDeletePrivateEndpoint(ctx, c.Spec.ID(), nil); err != nil {

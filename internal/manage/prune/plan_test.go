@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/prune"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -53,6 +54,17 @@ func deletedInAzure(f fixture, pe *endpoint.Spec, _ *prune.Scope) {
 	_, err := f.Azure.BeginDeletePrivateEndpoint(f.Context(), pe.ID(), nil)
 	f.check(err)
 	time.Sleep(time.Hour)
+}
+
+func azureLags(f fixture, _ *endpoint.Spec, _ *prune.Scope) {
+	f.check(f.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+}
+
+// discovered creates the endpoint with a request, so that Azure's reads can lag behind TiDB Cloud's.
+func discovered(f fixture, pe *endpoint.Spec, _ *prune.Scope) {
+	_, err := f.Client.Reconcile(f.Context(), *pe, nil)
+	f.check(err)
+	time.Sleep(100 * time.Second)
 }
 
 // failing makes the requests to a path fail. SUB stands for the endpoint's subscription.
@@ -160,6 +172,7 @@ func TestPlanRules(t *testing.T) {
 		"DeleteListed":                    {[]step{ours, listed, deleteListed}, "delete, unregister"},
 		"DeleteListed, another fleet":     {[]step{theirs, listed, deleteListed}, "1 unowned"},
 		"DeleteListed, missing":           {[]step{listed, deleteListed}, "1 missing"},
+		"DeleteListed, only discovered":   {[]step{azureLags, discovered, listed, deleteListed}, "1 missing"},
 		"DeleteListed, unavailable":       {[]step{listed, deleteListed, failing("privateEndpoints/pe", 503)}, "error Unavailable"},
 		"DeleteListed, orphan":            {[]step{ours, deletedInAzure, listed, deleteListed}, "unregister"},
 		"DeleteListed, unlisted orphan":   {[]step{ours, deletedInAzure, deleteListed}, "orphan"},
@@ -169,7 +182,7 @@ func TestPlanRules(t *testing.T) {
 		"DeleteListed, unreadable orphan": {[]step{ours, deletedInAzure, listed, deleteListed, failing("privateEndpoints/pe", 403)}, "orphan"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			test(t, func(f fixture) {
+			testWithOptions(t, &endpointtest.Options{Simulator: simulator.Options{Record: true}}, func(f fixture) {
 				pe := f.spec("pe")
 				pe.NodeGroup.ID = ""
 				scope := prune.Scope{Cluster: pe.NodeGroup.Cluster, ResourceGroup: inventory.ScopeOf(pe.ID())}

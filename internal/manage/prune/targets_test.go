@@ -78,6 +78,25 @@ func TestIdenticalSuccessorInALaterWindow(t *testing.T) {
 	})
 }
 
+// Only the name of the network interface tells this successor from the target.
+func TestSuccessorAfterTheLastCheckIsNotDeleted(t *testing.T) {
+	test(t, func(f fixture) {
+		f.connect(f.Spec)
+		recreate := func(func()) error {
+			f.check(f.Client.Disconnect(f.Context(), f.Spec, nil))
+			f.connect(f.Spec)
+			return nil
+		}
+		var got error
+		for _, err := range f.fleet.Delete(f.Context(), f.plan(f.onlyKept()).Targets, recreate) {
+			got = err
+		}
+		if now := f.Simulator.Snapshot(); !errors.Is(got, endpoint.ErrMismatch) || len(now.PrivateEndpoints) != 1 || len(now.Connections) != 1 {
+			f.Errorf("got %v and the registrations %+v, want ErrMismatch and the successor", got, now.Connections)
+		}
+	})
+}
+
 // One check has seen the successor. A later check that misses it must not clear the error.
 func TestStaleReadDoesNotHideASuccessor(t *testing.T) {
 	test(t, func(f fixture) {

@@ -2,6 +2,7 @@ package regression
 
 import (
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -81,5 +82,27 @@ func TestReleaseKeepsARemovalWhoseRegistrationIsBeingDeleted(t *testing.T) {
 		wantReleaseIgnored(t, fleet, w.Spec.ID())
 		finish(t, w.Client, fleet)
 		w.wantConnected(fleet, false)
+	})
+}
+
+// The removal has confirmed that only the registration is left, but must wait for the rate limit.
+func TestDelayedUnregistrationNoticesANewEndpoint(t *testing.T) {
+	t.Parallel()
+	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
+		fleet := fleetOf(t, w.Spec)
+		finish(t, w.Client, fleet)
+		w.deleteInAzure(w.Spec.ID())
+		fleet.Remove(w.Spec.ID())
+		limited := w.on(toTiDB, deletes).once().respond(keyLimitReached)
+		client := w.process(limited)
+		for next := stepOnce(t, client, fleet); limited.fired() == 0 && !next.IsZero(); next = stepOnce(t, client, fleet) {
+			time.Sleep(time.Until(next))
+		}
+		w.createInAzure(w.inAnotherNetwork(), w.ServiceID)
+		time.Sleep(10 * time.Minute)
+
+		finishSaved(t, w.Client, fleet)
+		wantMembers(t, fleet, "tidb: removing Mismatch")
+		w.wantClouds("tidb: Pending ACTIVE")
 	})
 }
