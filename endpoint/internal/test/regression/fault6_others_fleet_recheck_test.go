@@ -93,11 +93,7 @@ func TestDelayedUnregistrationNoticesANewEndpoint(t *testing.T) {
 		finish(t, w.Client, fleet)
 		w.deleteInAzure(w.Spec.ID())
 		fleet.Remove(w.Spec.ID())
-		limited := w.on(toTiDB, deletes).once().respond(keyLimitReached)
-		client := w.process(limited)
-		for next := stepOnce(t, client, fleet); limited.fired() == 0 && !next.IsZero(); next = stepOnce(t, client, fleet) {
-			time.Sleep(time.Until(next))
-		}
+		w.stepUntilFired(fleet, w.on(toTiDB, deletes).once().respond(keyLimitReached))
 		w.createInAzure(w.inAnotherNetwork(), w.ServiceID)
 		time.Sleep(10 * time.Minute)
 

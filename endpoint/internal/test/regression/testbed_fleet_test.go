@@ -28,11 +28,16 @@ func (w testbed) stepUntilCreating(fleet *endpoint.Fleet) {
 // failOneCreation takes steps until Azure has answered a creation with a server error and no effect.
 func (w testbed) failOneCreation(fleet *endpoint.Fleet) {
 	w.t.Helper()
-	failure := w.on(puts).respond(azureUnavailable)
+	w.stepUntilFired(fleet, w.on(puts).respond(azureUnavailable))
+}
+
+// stepUntilFired takes steps in a new process until a request has met the fault.
+func (w testbed) stepUntilFired(fleet *endpoint.Fleet, failure *fault) {
+	w.t.Helper()
 	client := w.process(failure)
 	for next := stepOnce(w.t, client, fleet); failure.fired() == 0; next = stepOnce(w.t, client, fleet) {
 		if next.IsZero() {
-			w.t.Fatal("the fleet sends no creation")
+			w.t.Fatal("the fleet has stopped before the fault fired")
 		}
 		time.Sleep(time.Until(next))
 	}
