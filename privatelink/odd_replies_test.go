@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"

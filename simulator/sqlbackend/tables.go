@@ -8,8 +8,8 @@ import (
 	"github.com/dolthub/go-mysql-server/sql/expression"
 )
 
-// wrappedProvider works around two defects of the in-memory tables in go-mysql-server v0.20.0. See
-// [indexScan] for reads and [keyEditor] for writes.
+// wrappedProvider works around defects of the in-memory tables in go-mysql-server v0.20.0. See
+// [indexScan] for reads, [keyEditor] for writes and [wrappedTable.refreshIndexes] for schema changes.
 //
 // After an upgrade of the engine, pass the plain provider in newDatabase. If TestStatements and
 // TestTransactionsAgreeWithAModel still pass, delete this file, index_scan.go and key_editor.go.
@@ -113,7 +113,8 @@ func sameKey(a, b sql.PrimaryKeySchema) bool {
 	return len(a.Schema) == len(b.Schema) && slices.Equal(a.PkOrdinals, b.PkOrdinals)
 }
 
-// inSchema returns the columns of an index with their positions in the schema.
+// inSchema returns the columns of an index with their positions in the schema. It keeps each expression whose
+// position is right, so that the caller can compare the result with the argument.
 func inSchema(columns []sql.Expression, schema sql.Schema) []sql.Expression {
 	columns = slices.Clone(columns)
 	for i, column := range columns {

@@ -78,7 +78,7 @@ func TestIdenticalSuccessorInALaterWindow(t *testing.T) {
 	})
 }
 
-// Only the name of the network interface tells this successor from the target.
+// Only the name of the network interface distinguishes this successor from the target.
 func TestSuccessorAfterTheLastCheckIsNotDeleted(t *testing.T) {
 	test(t, func(f fixture) {
 		f.connect(f.Spec)
