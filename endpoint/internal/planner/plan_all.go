@@ -62,7 +62,7 @@ func PlanAll(ctx context.Context, c *runner.Client, specs []model.Spec, options 
 			}
 			begun++
 			go func() {
-				run := newDryRun(runner.Config{Client: c, Source: view, Spec: spec, Goal: decide.Connecting()})
+				run := newDryRun(runner.Config{Client: c, Source: view, Spec: spec, Goal: decide.Connecting(), Caller: model.CallerBatch})
 				run.reads = view.Reads()
 				var result planned
 				err := errs.CatchPanic("plan endpoint", spec.EndpointID.String(), func() (err error) {
