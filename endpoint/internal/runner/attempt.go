@@ -1,0 +1,50 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+)
+
+// attempt is a creation or a deletion that Azure has accepted. The run keeps it after it has stopped polling,
+// because a stale read of the operation or of the endpoint can hide why it failed.
+type attempt struct {
+	action model.Action
+	read   func(context.Context) error // returns the error of the operation, or of the request for it
+}
+
+func newAttempt[T any](action model.Action, poller *runtime.Poller[T]) *attempt {
+	return &attempt{action, func(ctx context.Context) error {
+		_, err := poller.Poll(ctx)
+		if err == nil && poller.Done() {
+			_, err = poller.Result(ctx)
+		}
+		return err
+	}}
+}
+
+// withCause adds Azure's cause to the error of a run that has given up on an operation. It returns any other
+// error unchanged. An earlier read of the cause would end runs that succeed by repeating the operation.
+func (r *Run) withCause(ctx context.Context, err error) error {
+	if err == nil || r.attempt == nil || !r.Situation().LacksCause(err) {
+		return err
+	}
+	ctx, cancel := pipeline.Optional(pipeline.With(ctx, pipeline.Call{Once: true}))
+	defer cancel()
+	cause := r.attempt.read(ctx)
+	if !errs.OperationFailed(cause) {
+		return err
+	}
+	op := errs.OpDisconnect
+	if r.attempt.action == model.ActionCreateEndpoint {
+		op, cause = errs.OpConnect, r.explainCreation(ctx, cause)
+	}
+	r.state.NoteFailure(errs.Wrap(op, r.endpoint.ID.String(), cause), r.resumable)
+	_, explained := r.goal.Decide(r.spec, r.Situation())
+	return cmp.Or(explained, err)
+}
