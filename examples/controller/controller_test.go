@@ -42,11 +42,14 @@ func TestLifecycle(t *testing.T) {
 }
 
 func (b *testbed) create(t *testing.T) {
-	b.restart(t, time.Hour)
 	check(t, b.kube.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "orders-password"}, StringData: map[string]string{"password": "s3cret\n"},
 	}))
 	check(t, b.kube.Create(t.Context(), b.sample.DeepCopy()))
+	if got := b.get(t).Status.ObservedGeneration; got != -1 {
+		t.Errorf("before the controller starts, observedGeneration is %d, want the CRD's default of -1", got)
+	}
+	b.restart(t, time.Hour)
 	await(t, "the private endpoint", func(context.Context) bool { return len(b.clouds.Simulator.Snapshot().PrivateEndpoints) > 0 })
 	b.restart(t, time.Hour)
 	object := b.awaitCondition(t, conditionReady, metav1.ConditionTrue, "Connected")

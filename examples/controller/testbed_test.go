@@ -166,6 +166,9 @@ func (b *testbed) awaitCondition(t *testing.T, kind string, status metav1.Condit
 		c := meta.FindStatusCondition(object.Status.Conditions, kind)
 		return c != nil && c.Status == status && c.Reason == reason && c.ObservedGeneration == object.Generation
 	})
+	if got := object.Status.ObservedGeneration; kind == conditionReady && got != object.Generation {
+		t.Errorf("the status has the observedGeneration %d, want %d", got, object.Generation)
+	}
 	return object
 }
 
