@@ -70,3 +70,17 @@ func TestEarlierInterfacesStayUntagged(t *testing.T) {
 		}
 	}
 }
+
+// The state file has instant durations, and a deployment in complete mode that was canceled between two tries.
+func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
+	t.Parallel()
+	state, err := os.ReadFile("testdata/canceled-deployment-1a14401a.json")
+	succeed(t, err)
+	sim, err := simulator.Load(strings.NewReader(string(state)), &simulator.Options{Clock: simulator.Manual()})
+	succeed(t, err)
+	azure := &simtest.World{T: t, Sim: sim, Token: simtest.Bearer(t, sim)}
+	group := "/subscriptions/" + sim.Account().SubscriptionID + "/resourceGroups/dns"
+	if got, kept := deploymentState(azure, group), resourcesIn(azure, group); got != "Canceled" || len(kept) != 1 {
+		t.Errorf("the deployment is %s and has kept %q, want Canceled and the DNS zone", got, kept)
+	}
+}

@@ -74,6 +74,9 @@ func (d *Durations) AnyInstant() bool {
 	return false
 }
 
+// AllInstant reports whether every duration has the value that NoDurations gives it.
+func (d *Durations) AllInstant() bool { return d.Longest() == time.Nanosecond }
+
 // Longest returns the longest time that one step of asynchronous work takes.
 func (d *Durations) Longest() (longest time.Duration) {
 	for _, row := range durationTable {
