@@ -32,6 +32,9 @@ func TestReference(t *testing.T) {
 		}
 	}
 	for _, c := range all {
+		if c.HasParent() && c.Parent().Name() == "config" {
+			continue // see subcommandTable
+		}
 		if !builtIn(c) || c.Name() == "completion" {
 			writeReference(t, &b, c, sharing)
 		}
@@ -74,8 +77,8 @@ var simulatedExample = regexp.MustCompile(`(?m)^(#.*\n)?tidbprivatelink .*--simu
 // loneExample matches a single command with its comment, which only restates the command's summary.
 var loneExample = regexp.MustCompile(`^#.*\n(.*)$`)
 
-// fleetFileFormat matches the paragraphs of the help that docs/fleets/file.md covers: the file's rules and a sample.
-var fleetFileFormat = regexp.MustCompile(`^(A fleet file can list|  name:)`)
+// inGuides matches the paragraphs of the help that docs/fleets/file.md and docs/guides/audit.md cover.
+var inGuides = regexp.MustCompile(`^(A fleet file can list|  name:|The audit reports|With --delete, the command lists|A registration is kept)`)
 
 // writeReference writes the section of one command. It does not repeat the flags of flagSources,
 // the examples for the simulator, or the introduction to the CLI, which the guides cover.
@@ -86,18 +89,24 @@ func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, sharing 
 	if examples := strings.TrimSpace(simulatedExample.ReplaceAllString(unindented(page.examples), "")); examples != page.usage {
 		fmt.Fprintf(b, "\n```shell\n%s\n```\n", loneExample.ReplaceAllString(examples, "$1"))
 	}
+	if c.Name() == "config" {
+		page.commands = subcommandTable(t, c)
+	}
 	writeMarkdownTable(b, page.commands, func(command string) string {
-		if builtIn(c) {
+		if c.HasParent() {
 			return "`" + command + "`"
 		}
 		return fmt.Sprintf("[`%s`](#%s-%s)", command, strings.ReplaceAll(c.CommandPath(), " ", "-"), command)
 	})
 	if c.HasParent() {
 		for paragraph := range strings.SplitSeq(page.details, "\n\n") {
-			if paragraph != "" && !fleetFileFormat.MatchString(paragraph) {
+			if paragraph != "" && !inGuides.MatchString(paragraph) {
 				fmt.Fprintf(b, "\n%s\n", markdown(paragraph))
 			}
 		}
+	}
+	if c.Name() == "audit" {
+		b.WriteString("\n[Find orphaned endpoints](../guides/audit.md) explains the findings, what `--delete` deletes or keeps, and its exit codes.\n")
 	}
 	for _, table := range page.tables {
 		if !c.HasParent() && table.column == "Flag" {
@@ -123,6 +132,20 @@ func writeReference(t *testing.T, b *strings.Builder, c *cobra.Command, sharing 
 		writeMarkdownTable(b, table, func(term string) string { return "`" + strings.TrimSpace(term) + "`" })
 		b.WriteString(references.String())
 	}
+}
+
+// subcommandTable describes subcommands that are too small for a section each.
+func subcommandTable(t *testing.T, parent *cobra.Command) helpTable {
+	t.Helper()
+	table := helpTable{column: "Command"}
+	for _, c := range parent.Commands() {
+		page := helpOf(c)
+		if slices.ContainsFunc(page.tables, func(flags helpTable) bool { return len(flags.rows) > 0 }) {
+			t.Errorf("%s has flags, so it needs a section", c.CommandPath())
+		}
+		table.rows = append(table.rows, [2]string{c.Use, strings.TrimSpace(page.summary + " " + strings.TrimSpace(page.details))})
+	}
+	return table
 }
 
 // withoutRowsOf removes the rows that a page also has, and returns their names as Markdown.

@@ -25,7 +25,6 @@ type row struct {
 	*operation
 	simulated []string // api-versions, in order
 	compared  []string
-	versions  int // number that the type has
 }
 
 // section holds the rows of one description.
@@ -57,8 +56,8 @@ func TestCoverage(t *testing.T) {
 	}
 }
 
-// tidbRow matches the table row or list item of a TiDB Cloud operation in docs/reference/coverage.md.
-var tidbRow = regexp.MustCompile("(?m)^[|-] ([A-Z]+) `(/v1beta1/[^`]+)` (?:\\| |\\()([\\w.]+)")
+// tidbRow matches the line of a TiDB Cloud path in docs/reference/coverage.md.
+var tidbRow = regexp.MustCompile("(?m)^- `(/v1beta1/[^`]+)`: (.+)")
 
 // listedOperations returns the TiDB Cloud operations that docs/reference/coverage.md already lists, so that
 // the page can be checked and regenerated without the OpenAPI files.
@@ -69,7 +68,10 @@ func listedOperations(t *testing.T) (operations []*operation) {
 		t.Fatal(err)
 	}
 	for _, m := range tidbRow.FindAllStringSubmatch(string(page), -1) {
-		operations = append(operations, &operation{method: m[1], path: m[2], name: m[3]})
+		for text := range strings.SplitSeq(m[2], "; ") {
+			words := strings.Fields(text)
+			operations = append(operations, &operation{method: words[0], path: m[1], name: words[1]})
+		}
 	}
 	if len(operations) == 0 {
 		t.Fatalf("%s lists no TiDB Cloud operations", tableFile)
@@ -111,7 +113,6 @@ func ask(t *testing.T, sections []*section) {
 			versions := slices.Concat(known[typeOf(r.path)], r.compared, []string{r.version})
 			slices.Sort(versions)
 			versions = slices.Compact(versions)
-			r.versions = len(versions)
 			w := first.restored(t, saved)
 			for _, version := range versions {
 				if w.simulates(t, r.operation, version) {

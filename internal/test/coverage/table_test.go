@@ -18,9 +18,7 @@ The simulator implements %d of the %d operations on this page. Of those, %d have
 const tableIntroduction = `
 This page lists the management operations of each [simulated resource type](simulator.md#simulated-resources). It does not include data operations, such as reading a blob. The Azure operations come from the Azure SDK for Go (armnetwork v12, armprivatedns, armstorage, armresources and armsubscriptions). The TiDB Cloud operations come from its OpenAPI specification.
 
-The tables list the simulated operations. They follow the API specification and documentation, and work in the API versions above each table and in their compared versions. In a compared version, the status codes match recorded traffic, and the response bodies were compared field by field. An operation that is not simulated returns 501 and suggests the closest simulated route.
-
-If each API version is counted separately, %d of %d operations are simulated and %d have been compared. These totals count an operation in every API version of its resource type, because the specifications do not show when it was added.
+Each line has a path and its operations. The simulated operations follow the API specification and documentation. They work in the API versions above each list, and in any versions in parentheses. For a version in parentheses, the status codes match recorded traffic, and the response bodies were compared field by field. An operation that is not simulated returns 501 and suggests the closest simulated route.
 
 In the paths below, G stands for ` + "`/subscriptions/{subscriptionId}/resourceGroups/{resourceGroupName}`" + ` and S stands for ` + "`/subscriptions/{subscriptionId}`" + `. ` + "`make golden`" + ` generates this page by querying the simulator.
 `
@@ -39,10 +37,10 @@ func table(sections []*section, left []string) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, tableHead, total.simulated, total.operations, total.compared)
 	out.WriteString(summary.String())
-	fmt.Fprintf(&out, tableIntroduction, total.simulatedPairs, total.pairs, total.comparedPairs)
+	out.WriteString(tableIntroduction)
 	out.WriteString(details.String())
 	if len(left) > 0 {
-		out.WriteString("\n## Other compared operations\n\nThese operations are not in the tables above, but they are simulated and have been compared with recorded traffic. They include the status URLs of long-running operations, and tags, locks and role assignments at various scopes.\n\n")
+		out.WriteString("\n## Other compared operations\n\nThese operations are not in the lists above, but they are simulated and have been compared with recorded traffic. They include the status URLs of long-running operations, and tags, locks and role assignments at various scopes.\n\n")
 		for _, call := range left {
 			fmt.Fprintf(&out, "- `%s`\n", call)
 		}
@@ -58,18 +56,39 @@ func anchor(heading string) string {
 
 // write writes the section's API versions, its simulated operations and then the others.
 func (s *section) write(b *strings.Builder) {
-	var simulated, missing strings.Builder
+	var simulated, missing []*row
 	for _, r := range s.rows {
 		if len(r.simulated) == 0 {
-			fmt.Fprintf(&missing, "- %s `%s` (%s)\n", r.method, shorten(r.path), r.name)
+			missing = append(missing, r)
 		} else {
-			fmt.Fprintf(&simulated, "| %s `%s` | %s | %s |\n", r.method, shorten(r.path), r.name, strings.Join(r.compared, ", "))
+			simulated = append(simulated, r)
 		}
 	}
-	fmt.Fprintf(b, "\n## %s\n\n%s\n| Request | Operation | Compared versions |\n| --- | --- | --- |\n%s", s.title, s.apiVersions(), simulated.String())
-	if missing.Len() > 0 {
-		fmt.Fprintf(b, "\n### Not simulated: %s\n\n%s", s.title, missing.String())
+	fmt.Fprintf(b, "\n## %s\n\n%s\nSimulated operations:\n\n%s", s.title, s.apiVersions(), listByPath(simulated))
+	if len(missing) > 0 {
+		fmt.Fprintf(b, "\n### Not simulated: %s\n\n%s", s.title, listByPath(missing))
 	}
+}
+
+// listByPath returns a list with one line for each path.
+func listByPath(rows []*row) string {
+	var paths []string
+	operations := map[string][]string{}
+	for _, r := range rows {
+		path, text := shorten(r.path), r.method+" "+r.name
+		if len(r.compared) > 0 {
+			text += " (" + strings.Join(r.compared, ", ") + ")"
+		}
+		if operations[path] == nil {
+			paths = append(paths, path)
+		}
+		operations[path] = append(operations[path], text)
+	}
+	var list strings.Builder
+	for _, path := range paths {
+		fmt.Fprintf(&list, "- `%s`: %s\n", path, strings.Join(operations[path], "; "))
+	}
+	return list.String()
 }
 
 // apiVersions describes, for each resource type, the api-versions that all its simulated operations share.
@@ -107,18 +126,14 @@ func span(versions []string) string {
 	return cmp.Or(versions[0], "v1beta1") // TiDB Cloud's requests have no api-version
 }
 
-// count counts operations, and pairs of an operation and an api-version.
+// count counts operations.
 type count struct {
-	operations, simulated, compared      int
-	pairs, simulatedPairs, comparedPairs int
+	operations, simulated, compared int
 }
 
 func (c *count) add(s *section) {
 	for _, r := range s.rows {
 		c.operations++
-		c.pairs += r.versions
-		c.simulatedPairs += len(r.simulated)
-		c.comparedPairs += len(r.compared)
 		if len(r.simulated) > 0 {
 			c.simulated++
 		}
