@@ -13,7 +13,7 @@
 //		})
 //	}
 //
-// Connect takes about six minutes of simulated time, which pass instantly in a
+// Connect takes over five minutes of simulated time, which pass instantly in a
 // [testing/synctest] bubble. Outside a bubble, set a faster clock, which all pauses of the
 // clients follow:
 //
