@@ -69,6 +69,32 @@ func TestRotateAPIKeyDuringConnect(t *testing.T) {
 	})
 }
 
+func TestOnlyAnUnusedNameChecksTheRoleOfARotatedKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+		unused := clouds.Spec
+		unused.EndpointID.Name = "unused-name"
+		for _, test := range []struct {
+			role simulator.Role
+			spec endpoint.Spec
+			want error
+		}{
+			{simulator.RoleProjectOwner, unused, nil},
+			{simulator.RoleProjectViewer, clouds.Spec, nil},
+			{simulator.RoleProjectViewer, unused, endpoint.ErrPermission},
+		} {
+			key := clouds.Simulator.AddAPIKey(test.role)
+			if err := clouds.TiDBCredential.Update(key.Public, string(key.Private)); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := clouds.Client.Plan(t.Context(), test.spec, nil); !errors.Is(err, test.want) {
+				t.Errorf("%s, planning %s: got %v, want %v", test.role, test.spec.EndpointID.Name, err, test.want)
+			}
+		}
+		clouds.Simulator.Journal().AssertWrites(t)
+	})
+}
+
 // secretFile signs in with the client secret that a file contains at that moment.
 type secretFile struct {
 	tenantID, clientID, path string

@@ -145,6 +145,9 @@ func (w *timed) busyDuring(call func()) (busy time.Duration) {
 func TestEverydayCalls(t *testing.T) {
 	t.Parallel()
 	const works = "Approved ACTIVE"
+	const fails = "`Connect` fails: Failed endpoint, name clash or paused cluster. `ConnectAll` fails: name clash."
+	const disconnectsAccepted = "`Disconnect`, Active or Pending"
+	const disconnectsBroken = "`Disconnect`, Failed, Rejected or Disconnected"
 	connect, disconnect := (*timed).connect, (*timed).disconnect
 	table := "| Call | Clouds | Default | With `FailFast` |\n| --- | --- | --- | --- |\n"
 	for _, test := range []struct {
@@ -158,16 +161,16 @@ func TestEverydayCalls(t *testing.T) {
 		{"`Connect`, new endpoint", "", nil, connect, nil, works},
 		{"`Connect`, Active endpoint", "Active", nil, connect, nil, works},
 		{"`Connect`, replacing a Failed endpoint", "Failed", func(w *timed) { w.Spec.MaxReplacements = 1 }, connect, nil, works},
-		{"`Connect` fails: Failed endpoint", "Failed", nil, connect, endpoint.ErrUnusable, "Approved FAILED"},
-		{"`Connect` fails: name clash", "Active", (*timed).clash, connect, endpoint.ErrMismatch, works},
-		{"`Connect` fails: paused cluster", "", (*timed).pause, connect, endpoint.CodeClusterPaused, ""},
-		{"`ConnectAll` fails: name clash", "Active", (*timed).clash, (*timed).connectAll, endpoint.ErrMismatch, works},
-		{"`Disconnect`, Active", "Active", nil, disconnect, nil, ""},
+		{fails, "Failed", nil, connect, endpoint.ErrUnusable, "Approved FAILED"},
+		{fails, "Active", (*timed).clash, connect, endpoint.ErrMismatch, works},
+		{fails, "", (*timed).pause, connect, endpoint.CodeClusterPaused, ""},
+		{fails, "Active", (*timed).clash, (*timed).connectAll, endpoint.ErrMismatch, works},
+		{disconnectsAccepted, "Active", nil, disconnect, nil, ""},
 		{"`Disconnect`, Discovered", "Discovered", nil, disconnect, nil, ""},
-		{"`Disconnect`, Pending", "Pending", nil, disconnect, nil, ""},
-		{"`Disconnect`, Failed", "Failed", nil, disconnect, nil, ""},
-		{"`Disconnect`, Rejected", "Rejected", nil, disconnect, nil, ""},
-		{"`Disconnect`, Disconnected", "Disconnected", nil, disconnect, nil, ""},
+		{disconnectsAccepted, "Pending", nil, disconnect, nil, ""},
+		{disconnectsBroken, "Failed", nil, disconnect, nil, ""},
+		{disconnectsBroken, "Rejected", nil, disconnect, nil, ""},
+		{disconnectsBroken, "Disconnected", nil, disconnect, nil, ""},
 		{"`Disconnect`, already deleted in Azure", deletedInAzure, nil, disconnect, nil, ""},
 		{"`Disconnect`, nothing to delete", "", nil, disconnect, nil, ""},
 	} {
@@ -185,7 +188,10 @@ func TestEverydayCalls(t *testing.T) {
 				}
 			})
 		}
-		table += fmt.Sprintf("| %s | %v | %v | %v |\n", test.name, busy, took[0], took[1])
+		// Cases with one name share a row only if their times are equal.
+		if row := fmt.Sprintf("| %s | %v | %v | %v |\n", test.name, busy, took[0], took[1]); !strings.Contains(table, row) {
+			table += row
+		}
 	}
 	t.Log("everyday calls:\n" + table)
 	page, err := os.ReadFile("../../../docs/project/benchmarks.md")

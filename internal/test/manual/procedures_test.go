@@ -1,0 +1,65 @@
+package manual
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+)
+
+// addOrders creates the Active endpoint "orders" without waiting.
+const addOrders = `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddEndpoint" -d '{"name":"orders","subnetId":"SUBNET_ID"}'`
+
+// commandOn returns the first command of a page that begins with the prefix.
+func commandOn(t *testing.T, page, prefix string) command {
+	t.Helper()
+	for _, b := range readPage(t, page).blocks {
+		for _, c := range b.commands() {
+			if strings.HasPrefix(c.text, prefix) {
+				return c
+			}
+		}
+	}
+	t.Fatalf("%s has no command that begins with %q", page, prefix)
+	return command{}
+}
+
+// This test needs the server. --simulator supplies a resource group, with which a name is enough.
+func TestMonitorNoticesDeletions(t *testing.T) {
+	t.Parallel()
+	monitor, bin := commandOn(t, "docs/guides/monitor.md", "tidbprivatelink inspect "), installCommands(t)
+	for deleted, deletion := range map[string]string{
+		"endpoint":     "tidbprivatelink disconnect orders --cluster CLUSTER_ID --yes",
+		"registration": "tidbprivatelink disconnect orders --cluster CLUSTER_ID --yes --no-azure",
+		"cluster":      `curl -fsS "$PRIVATELINKSIM_URL/_sim/requests" -d '{"method":"DELETE","path":"/v1beta1/clusters/CLUSTER_ID"}'`,
+	} {
+		t.Run(deleted, func(t *testing.T) {
+			s := newSession(t, bin)
+			for _, text := range []string{addOrders, monitor.text, deletion, `curl -fsS "$PRIVATELINKSIM_URL/_sim/clock/advance" -d '{"duration":"1h"}'`} {
+				s.run(t, command{text: text, code: "0"})
+			}
+			s.run(t, command{text: monitor.text, code: "3"})
+		})
+	}
+}
+
+func TestRotationCheckRejectsAReadOnlyKey(t *testing.T) {
+	t.Parallel()
+	check := commandOn(t, "docs/guides/rotate-credentials.md", "tidbprivatelink plan ")
+	s := newSession(t, installCommands(t))
+	s.run(t, command{text: addOrders, code: "0"})
+	for role, want := range map[string]command{
+		"Project Owner":  check,
+		"Project Viewer": {text: check.text + " -q -o json", code: "1", output: `{"error":{"code":"PermissionDenied",...`},
+	} {
+		response, err := s.shell(t.Context(), `curl -fsS "$PRIVATELINKSIM_URL/_sim/commands/AddAPIKey" -d '{"role":"`+role+`"}'`).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		var key struct{ Public, Private string }
+		if err := json.Unmarshal(response, &key); err != nil {
+			t.Fatal(err)
+		}
+		s.run(t, command{text: "export TIDBCLOUD_PUBLIC_KEY=" + key.Public + " TIDBCLOUD_PRIVATE_KEY=" + key.Private})
+		s.run(t, want)
+	}
+}
