@@ -30,6 +30,14 @@ func TestAdviceForAFailedUpdateKeepsTheEndpoint(t *testing.T) {
 			if got := w.Connect(t).Snapshot().Connection.Host; got != host {
 				t.Errorf("the host changed from %s to %s", host, got)
 			}
+
+			// docs/guides/create-endpoint.md describes how to leave the provisioning state Failed.
+			_, err = w.Client.Azure().BeginUpdatePrivateEndpointTags(t.Context(), w.Spec.EndpointID, w.Spec.Tags, nil)
+			fixture.Check(t, err)
+			w.Spec.Tags["team"] = "sales"
+			if got := w.Connect(t).Snapshot().Connection.Host; got != host || w.Tags(t)["team"] != "sales" {
+				t.Errorf("after the repair, got the host %s and the tags %v, want %s and team=sales", got, w.Tags(t), host)
+			}
 		})
 	}
 }

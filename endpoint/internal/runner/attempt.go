@@ -16,10 +16,11 @@ import (
 type attempt struct {
 	action model.Action
 	read   func(context.Context) error // returns the error of the operation, or of the request for it
+	found  string                      // the failure that a poll has already shown, or ""
 }
 
 func newAttempt[T any](action model.Action, poller *runtime.Poller[T]) *attempt {
-	return &attempt{action, func(ctx context.Context) error {
+	return &attempt{action: action, read: func(ctx context.Context) error {
 		_, err := poller.Poll(ctx)
 		if err == nil && poller.Done() {
 			_, err = poller.Result(ctx)

@@ -36,6 +36,10 @@ func TestLagDoesNotChangeTheCauseOfAFailedOperation(t *testing.T) {
 	stepFleet := func(ctx context.Context, w *fixture.Clouds) error {
 		return fixture.StepAll(ctx, w, false, endpoint.StepFleetOptions{})
 	}
+	static := func(ctx context.Context, w *fixture.Clouds) error {
+		w.Spec.PrivateIPAddress = "10.0.0.50"
+		return fixture.Connectors()["Connect"](ctx, w)
+	}
 	replace := func(ctx context.Context, w *fixture.Clouds) error {
 		if err := w.Sim.RejectConnection(w.Spec.EndpointID.String(), "no"); err != nil {
 			return err
@@ -52,6 +56,7 @@ func TestLagDoesNotChangeTheCauseOfAFailedOperation(t *testing.T) {
 	}{
 		{"Connect", "PUT", "SubnetIsFull", fixture.Connectors()["Connect"], endpoint.CodeSubnetFull},
 		{"Connect", "PUT", "InternalServerError", fixture.Connectors()["Connect"], endpoint.CodeOperationFailed},
+		{"static IP address", "PUT", "NewReason", static, endpoint.CodeOperationFailed},
 		{"ConnectAll", "PUT", "SubnetIsFull", fixture.Connectors()["ConnectAll"], endpoint.CodeSubnetFull},
 		{"CreateEndpoint", "PUT", "SubnetIsFull", steps, endpoint.CodeSubnetFull},
 		{"StepFleet", "PUT", "SubnetIsFull", stepFleet, endpoint.CodeUnavailable},
@@ -139,6 +144,41 @@ func TestUnreadableCauseKeepsTheErrorAndAddsNoPause(t *testing.T) {
 	connect(func(r *http.Request) (*http.Response, error) {
 		<-r.Context().Done()
 		return nil, r.Context().Err()
+	})
+}
+
+func TestTimeoutKeepsACauseThatWasRead(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{Lag: lateEndpoint})
+		failOperations(t, w, "PUT", "SubnetIsFull", -1)
+		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+		defer cancel()
+		_, err := w.Client.Connect(ctx, w.Spec, nil)
+		const want = "; in the last attempt, the operation failed: SubnetIsFull"
+		if endpoint.CodeOf(err) != endpoint.CodeTimeout || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a timeout with %q", err, want)
+		}
+	})
+}
+
+func TestLaterStepDoesNotGetTheCauseOfACreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := &fixture.Site{Clouds: fixture.New(t, fixture.Options{Lag: lateEndpoint})}
+		failOperations(t, w.Clouds, "PUT", "SubnetIsFull", 1)
+		parameters, repaired := w.Parameters(t), make(chan error, 1)
+		time.AfterFunc(time.Minute, func() {
+			_, err := w.Azure.BeginRepairPrivateEndpoint(t.Context(), w.Spec.EndpointID, parameters, nil)
+			repaired <- err
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+		defer cancel()
+		_, err := w.Client.Connect(ctx, w.Spec, nil)
+		fixture.Check(t, <-repaired)
+		if want := "the endpoint was Pending: context deadline exceeded; call again"; !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	})
 }
 
