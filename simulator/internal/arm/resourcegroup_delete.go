@@ -18,7 +18,7 @@ func (c *Call) deleteGroup() kernel.Reply {
 	if g.op != nil {
 		return c.Job(GroupDeletion, g.op)
 	}
-	if !s.Has(kernel.GroupsDeletedInPart) {
+	if !s.Has(kernel.GroupsDeletedInPart) { // an old state file can contain a rejected request
 		for _, r := range g.Resources() {
 			if err := s.InUse(r, g); err != nil {
 				return c.Fail(err)
@@ -47,8 +47,9 @@ func (s *State) endGroupDeletion(at time.Time, g *ResourceGroup) *Error {
 		return nil
 	}
 	g.op = nil
-	s.Changed(at, kernel.Azure, g.ID, "Deleting", "Succeeded")
-	return errGroupBlocked(g, kept)
+	err := errGroupBlocked(g, kept)
+	s.ChangedWithMessage(at, kernel.Azure, g.ID, "Deleting", "Succeeded", err.Message)
+	return err
 }
 
 // deletingGroups returns the groups that are being deleted, ordered by key.
