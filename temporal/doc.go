@@ -42,8 +42,8 @@
 // # Limits
 //
 // A fleet must fit into one Temporal payload of 2 MB, which is enough for about 10,000 endpoints.
-// The rate limit of an API key allows about 80 new endpoints per minute. Use more API keys to go
-// beyond either limit.
+// The rate limit of an API key restricts how fast endpoints connect (see
+// docs/project/benchmarks.md). Use more API keys to go beyond either limit.
 //
 // The repository has a guide in docs/fleets/temporal.md. For alerts, upgrades and recovery, see
 // docs/fleets/temporal-operations.md and docs/fleets/temporal-upgrades.md.
