@@ -76,7 +76,7 @@ func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
 	t.Parallel()
 	state, err := os.ReadFile("testdata/canceled-deployment-1a14401a.json")
 	succeed(t, err)
-	sim, err := simulator.Load(strings.NewReader(string(state)), &simulator.Options{Clock: simulator.Manual()})
+	sim, err := loadText(string(state))
 	succeed(t, err)
 	azure := &simtest.World{T: t, Sim: sim, Token: simtest.Bearer(t, sim)}
 	group := "/subscriptions/" + sim.Account().SubscriptionID + "/resourceGroups/dns"

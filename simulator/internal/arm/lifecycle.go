@@ -86,12 +86,12 @@ func (s *State) Detach(at time.Time, r Resource) {
 	}
 }
 
-// InUse returns an error if the resource has users. If outside is not nil, only users
-// in other resource groups count.
-func (s *State) InUse(r Resource, outside *ResourceGroup) *Error {
+// InUse returns an error if the resource has users. If ignore is not nil, the users that it
+// selects do not count.
+func (s *State) InUse(r Resource, ignore func(User) bool) *Error {
 	users := r.Users(s)
-	if outside != nil {
-		users = slices.DeleteFunc(users, func(u User) bool { return u.By == nil || u.By.Base().Group == outside })
+	if ignore != nil {
+		users = slices.DeleteFunc(users, ignore)
 	}
 	if len(users) == 0 {
 		return nil

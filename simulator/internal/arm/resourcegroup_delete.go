@@ -1,7 +1,6 @@
 package arm
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -19,8 +18,9 @@ func (c *Call) deleteGroup() kernel.Reply {
 		return c.Job(GroupDeletion, g.op)
 	}
 	if !s.Has(kernel.GroupsDeletedInPart) { // an old state file can contain a rejected request
+		inGroup := func(u User) bool { return u.By == nil || u.By.Base().Group == g }
 		for _, r := range g.Resources() {
-			if err := s.InUse(r, g); err != nil {
+			if err := s.InUse(r, inGroup); err != nil {
 				return c.Fail(err)
 			}
 		}
@@ -40,7 +40,8 @@ func (s *State) endGroupDeletion(at time.Time, g *ResourceGroup) *Error {
 	kept := s.removeUnneeded(at, g)
 	if g.Size() > 0 {
 		// Azure retries each resource, so groups that are deleted together do not block each other (assumed).
-		kept = s.removeUnneeded(at, s.deletingGroups()...)
+		deleting := s.groupsWhere(func(g *ResourceGroup) bool { return g.op != nil })
+		kept = s.removeUnneeded(at, deleting...)
 	}
 	if g.Size() == 0 {
 		s.RemoveGroup(at, g)
@@ -52,16 +53,6 @@ func (s *State) endGroupDeletion(at time.Time, g *ResourceGroup) *Error {
 	return err
 }
 
-// deletingGroups returns the groups that are being deleted, ordered by key.
-func (s *State) deletingGroups() (groups []*ResourceGroup) {
-	for _, key := range slices.Sorted(maps.Keys(s.Groups)) {
-		if g := s.Groups[key]; g.op != nil {
-			groups = append(groups, g)
-		}
-	}
-	return groups
-}
-
 // RemoveGroup removes a group with its resources, even if they are in use.
 func (s *State) RemoveGroup(at time.Time, g *ResourceGroup) {
 	s.removeInOrder(at, g.Resources(), s.Detach)
@@ -71,7 +62,7 @@ func (s *State) RemoveGroup(at time.Time, g *ResourceGroup) {
 	s.Changed(at, kernel.Azure, g.ID, "Deleting", "deleted")
 }
 
-// removeUnneeded removes the resources of the groups that no other group needs. It returns the remaining
+// removeUnneeded empties the groups, except for what other groups need. It returns the remaining
 // resources, each with the error for deleting it.
 func (s *State) removeUnneeded(at time.Time, groups ...*ResourceGroup) (kept map[Resource]*Error) {
 	var members []Resource
@@ -104,11 +95,7 @@ func (s *State) neededByOthers(candidates []Resource) map[Resource]*Error {
 			if needed[r] != nil {
 				continue
 			}
-			users := slices.DeleteFunc(r.Users(s), leaves)
-			if len(users) == 0 {
-				continue
-			}
-			if err := r.ErrInUse(users); err != nil {
+			if err := s.InUse(r, leaves); err != nil {
 				delete(leaving, r.Base())
 				needed[r], again = err, true
 			}
