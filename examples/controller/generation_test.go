@@ -47,5 +47,8 @@ func TestStatusWithoutGenerationStaysReadyDuringThrottling(t *testing.T) {
 		if o.step(object); !readyForHelm(object) {
 			t.Errorf("the object does not count as ready: %+v", object.Status)
 		}
+		if !meta.IsStatusConditionTrue(object.Status.Conditions, conditionProgressing) {
+			t.Errorf("the check was not throttled: %+v", object.Status.Conditions)
+		}
 	})
 }

@@ -165,7 +165,10 @@ func TestNewObjectKeepsItsPriorityUntilItIsReady(t *testing.T) {
 		o := newOffline(t)
 		object := o.create("11111111-0000")
 		result := o.step(object)
-		for ; result.Priority == nil; result = o.step(object) {
+		for start := time.Now(); result.Priority == nil; result = o.step(object) {
+			if time.Since(start) > time.Hour {
+				t.Fatalf("the object still has its priority after an hour: %+v", object.Status.Conditions)
+			}
 			time.Sleep(result.RequeueAfter)
 		}
 		if !readyForHelm(object) || *result.Priority != handler.LowPriority {

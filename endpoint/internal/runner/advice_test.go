@@ -105,6 +105,7 @@ func TestFleetsAndReconcileDoNotAdviseConnect(t *testing.T) {
 			"ConnectAll": fixture.Connectors()["ConnectAll"](ctx, w),
 			"Reconcile":  fixture.Connectors()["Reconcile"](ctx, w),
 			"StepFleet":  fixture.StepAll(ctx, w, false, endpoint.StepFleetOptions{}),
+			"PlanAll":    nil, // fails the test unless PlanAll yields an error
 		}
 		for result := range w.Client.PlanAll(ctx, []endpoint.Spec{w.Spec}, nil) {
 			results["PlanAll"] = result.Err
