@@ -68,6 +68,7 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		return nil, err
 	}
 	ep := found.Endpoint
+	a.ResumeFlags = locationFlags(s, o.names, locate.Properties{}, text, ep.Snapshot().ID)
 	report, err := o.verifyWhenProvisioned(ctx, s, ep)
 	if err != nil {
 		return nil, err

@@ -24,28 +24,27 @@ func (c *command) warnings() []string {
 
 // worded returns warnings with flags and commands instead of Go names.
 func (c *command) worded(warnings []fleetrun.Warning) (texts []string) {
+	commands := suggest.New(c.app, c.session)
 	for _, w := range warnings {
-		text := w.Text.In(c.session.Words)
-		switch {
+		switch text := w.Text.In(c.session.Words); {
 		case w.Cause != nil:
-			text += c.session.Words.Failure(w.Cause).String()
+			texts = append(texts, text+c.session.Words.Failure(w.Cause).String())
 		case w.Disconnect != nil:
-			text += "run: " + c.disconnectCommand(*w.Disconnect)
-		case w.Cleanup != nil:
-			text += "run: " + c.cleanupCommand(*w.Cleanup)
+			texts = append(texts, text+"run: "+c.disconnectCommand(*w.Disconnect))
+		case len(w.Orphans) > 0:
+			texts = append(texts, commands.OrphanWarnings(text, leftoversOf(w.Orphans))...)
+		default:
+			texts = append(append(texts, text), commands.UnusedHostWarnings(leftoversOf(w.Leftovers))...)
 		}
-		texts = append(texts, text)
-		texts = append(texts, c.leftoverWarnings(w.Leftovers)...)
 	}
 	return texts
 }
 
-func (c *command) leftoverWarnings(specs []endpoint.Spec) []string {
-	var leftovers []suggest.Leftover
+func leftoversOf(specs []endpoint.Spec) (leftovers []suggest.Leftover) {
 	for _, spec := range specs {
 		leftovers = append(leftovers, suggest.Leftover{ID: spec.EndpointID, Cluster: spec.NodeGroup.Cluster})
 	}
-	return suggest.New(c.app, c.session).UnusedHostWarnings(leftovers)
+	return leftovers
 }
 
 func (c *command) unshown(warnings []string) []string {
@@ -67,17 +66,6 @@ func (c *command) disconnectCommand(spec endpoint.Spec) string {
 	}
 	if spec.NodeGroup.ID != "" {
 		line = append(line, "--node-group", spec.NodeGroup.ID)
-	}
-	return problem.CommandLine(append(line, c.app.RepeatedFlags()...))
-}
-
-func (c *command) cleanupCommand(scope endpoint.AuditScope) string {
-	line := []string{"audit", "--delete", "--kind", string(endpoint.FindingKindNoPrivateEndpoint)}
-	for _, id := range scope.ClusterIDs {
-		line = append(line, "--cluster", id)
-	}
-	for _, id := range scope.SubscriptionIDs {
-		line = append(line, "--subscription", id)
 	}
 	return problem.CommandLine(append(line, c.app.RepeatedFlags()...))
 }

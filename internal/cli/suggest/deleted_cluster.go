@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
-	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -73,11 +71,7 @@ func (s Suggester) AfterFleet(ctx context.Context, entries []fleetrun.Item) base
 	if len(ids) == 0 {
 		return base.Suggestion{Hint: fleetHint(entries)}
 	}
-	purpose := "To delete the endpoints of the former cluster before you apply the file again"
-	if len(ids) > maxSelected {
-		purpose = "The next command also selects dead endpoints outside this file, so review its list. " + purpose
-	}
-	return base.Suggestion{Purpose: purpose, Command: s.audit(ctx, ids...)}
+	return base.Suggestion{Purpose: "To delete the endpoints of the former cluster before you apply the file again", Command: s.audit(ctx, ids...)}
 }
 
 // ofFormerCluster reports whether an endpoint has a dead connection to another service of TiDB Cloud. Like an
@@ -91,10 +85,6 @@ func ofFormerCluster(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapsh
 	return dead(e) && !target.Equal(current) && strings.EqualFold(target.SubscriptionID, current.SubscriptionID)
 }
 
-// maxSelected is the number of endpoints above which a command is too long to paste. The audit then lists
-// all dead endpoints of their subscriptions before it prompts.
-const maxSelected = 20
-
 // audit returns the command that deletes dead endpoints, or "". It omits the endpoints that another cluster
 // lists, because the user has then probably selected the wrong cluster.
 func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpointID) string {
@@ -103,18 +93,15 @@ func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpoint
 	for _, c := range connections {
 		listed[strings.ToLower(c.EndpointID)] = true
 	}
-	ids = slices.DeleteFunc(ids, func(id privatelink.PrivateEndpointID) bool { return listed[inventory.Key(id)] })
-	if len(ids) == 0 {
-		return ""
-	}
-	args := []string{"audit", "--delete", "--all-clusters", "--kind", string(endpoint.FindingKindDead)}
+	var leftovers []Leftover
 	for _, id := range ids {
-		if subscription := strings.ToLower(id.SubscriptionID); !slices.Contains(args, subscription) {
-			args = append(args, "--subscription", subscription)
-		}
-		if len(ids) <= maxSelected {
-			args = append(args, "--endpoint", id.String())
+		if !listed[inventory.Key(id)] {
+			leftovers = append(leftovers, Leftover{ID: id})
 		}
 	}
-	return problem.CommandLine(append(args, s.global...))
+	var commands []string
+	for command := range s.cleanups(leftovers, "--all-clusters", "--kind", string(endpoint.FindingKindDead)) {
+		commands = append(commands, command)
+	}
+	return strings.Join(commands, " && ")
 }

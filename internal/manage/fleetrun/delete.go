@@ -65,6 +65,7 @@ func (r *Run) warnOfLeftovers() {
 	plan := r.deletions
 	r.warnOf(namesOf(plan.Unowned), "listed in the file but not owned by this fleet, and therefore not deleted; to delete such an endpoint, use {Client.Disconnect}")
 	r.warnOf(namesOf(plan.Missing), "listed in the file but not found in Azure; if such an endpoint was created recently, wait and apply the file again")
+	r.warnOfOutsideOrphans()
 	r.warnOfUnchecked()
 	if len(plan.Denied) > 0 {
 		r.warn(Warning{Text: "the search skipped the projects that the API key is not allowed to list or read, so the fleet's endpoints there may be missed: ", Cause: plan.Denied[0]})

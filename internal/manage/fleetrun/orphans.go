@@ -2,28 +2,37 @@ package fleetrun
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // NeedsCleanup reports whether the run may have left registrations that another run would not delete.
 func (r *Run) NeedsCleanup() bool { return len(r.leftovers) > 0 }
 
-// cleanupWarnings returns at most one warning about the registrations without a private endpoint.
+// cleanupWarnings returns at most one warning that advises deleting registrations without a private endpoint.
 func (r *Run) cleanupWarnings() []Warning {
+	var orphans []endpoint.Spec
+	for _, o := range r.deletions.Orphans {
+		if !o.Outside {
+			orphans = append(orphans, endpoint.Spec{EndpointID: o.PrivateEndpointID, NodeGroup: o.NodeGroup})
+		}
+	}
 	switch {
-	case len(r.deletions.Orphans) > 0:
-		return []Warning{r.orphanWarning()}
+	case len(orphans) > 0:
+		return []Warning{r.orphanWarning(orphans)}
 	case len(r.leftovers) == 0:
 		return nil
 	}
+	return []Warning{{Text: nameList(r.leftovers) + stillRegistered + awaitAzure, Leftovers: r.leftovers}}
+}
+
+func nameList(specs []endpoint.Spec) failure.Advice {
 	var names []string
-	for _, spec := range r.leftovers {
+	for _, spec := range specs {
 		names = append(names, spec.EndpointID.Name)
 	}
-	return []Warning{{Text: listOf(names) + stillRegistered + awaitAzure, Leftovers: r.leftovers}}
+	return listOf(names)
 }
 
 const (
@@ -32,30 +41,25 @@ const (
 )
 
 // orphanWarning returns the warning about the registrations that the plan has found. They may be anybody's, so
-// its audit does not override the check of their host names. That audit also finds the run's own leftovers.
-func (r *Run) orphanWarning() Warning {
-	var names, clusters, subscriptions []string
-	add := func(id privatelink.PrivateEndpointID, group endpoint.NodeGroupID) {
-		names = append(names, id.Name)
-		clusters = append(clusters, group.Cluster)
-		subscriptions = append(subscriptions, strings.ToLower(id.SubscriptionID))
-	}
-	for _, o := range r.deletions.Orphans {
-		add(o.PrivateEndpointID, o.NodeGroup)
-	}
-	for _, spec := range r.leftovers {
-		add(spec.EndpointID, spec.NodeGroup)
-	}
-	text := listOf(names) + stillRegistered
+// its audit does not override the check of their host names. That audit also selects the run's own leftovers.
+func (r *Run) orphanWarning(found []endpoint.Spec) Warning {
+	orphans := slices.Concat(found, r.leftovers)
+	text := nameList(orphans) + stillRegistered
 	if len(r.leftovers) > 0 {
 		text += awaitAzure + "[. A host name that may still work needs a second step with {DeleteFindingsOptions.HostNamesUnused}]"
 	}
-	slices.Sort(clusters)
-	slices.Sort(subscriptions)
-	return Warning{
-		Text:    text + "; to check and delete such registrations, ",
-		Cleanup: &endpoint.AuditScope{ClusterIDs: slices.Compact(clusters), SubscriptionIDs: slices.Compact(subscriptions)},
+	return Warning{Text: text + "; to check and delete such registrations, ", Orphans: orphans}
+}
+
+// warnOfOutsideOrphans warns of the registrations that may be another team's. It advises no deletion.
+func (r *Run) warnOfOutsideOrphans() {
+	outside := groups{}
+	for _, o := range r.deletions.Orphans {
+		if o.Outside {
+			outside.add(o.NodeGroup.Cluster, endpoint.Spec{EndpointID: o.PrivateEndpointID})
+		}
 	}
+	r.warnOfEach(outside, "still registered at cluster %s, but the private endpoint may be gone. The fleet does not use its resource group, so it may be another team's; if it is yours, check it with {Client.Audit}")
 }
 
 // warnOfUnchecked warns of the registrations that the plan could not check.

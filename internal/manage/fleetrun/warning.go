@@ -18,8 +18,8 @@ type Warning struct {
 	Cause error
 	// Disconnect is an endpoint that the user should delete.
 	Disconnect *endpoint.Spec
-	// Cleanup is where the user should delete the registrations that have no private endpoint.
-	Cleanup *endpoint.AuditScope
+	// Orphans are the registrations without a private endpoint that the user should check and delete.
+	Orphans []endpoint.Spec
 	// Leftovers are the endpoints that this run has deleted only in Azure. The user should check their host
 	// names, and then delete their registrations.
 	Leftovers []endpoint.Spec
@@ -35,18 +35,21 @@ func (w Warning) String() string {
 		return fmt.Sprintf("%s%v", w.Text, w.Cause)
 	case w.Disconnect != nil:
 		return fmt.Sprintf("%scall Client.Disconnect for %s at %s", w.Text, w.Disconnect.EndpointID, w.Disconnect.NodeGroup)
-	case w.Cleanup != nil:
-		return fmt.Sprintf("%scall Client.Audit for the clusters %s and the subscriptions %s, and pass the NoPrivateEndpoint findings to Client.DeleteFindings",
-			w.Text, w.Cleanup.ClusterIDs, w.Cleanup.SubscriptionIDs)
+	case len(w.Orphans) > 0:
+		return fmt.Sprintf("%scall Client.Audit, and call Client.DeleteFindings for the NoPrivateEndpoint findings of %s", w.Text, registrationList(w.Orphans))
 	case len(w.Leftovers) > 0:
-		var registrations []string
-		for _, spec := range w.Leftovers {
-			registrations = append(registrations, fmt.Sprintf("%s at %s", spec.EndpointID, spec.NodeGroup))
-		}
 		return fmt.Sprintf("%s; call Client.Audit, check that no application uses the host names, and call Client.DeleteFindings with HostNamesUnused for the findings of %s",
-			w.Text, strings.Join(registrations, ", "))
+			w.Text, registrationList(w.Leftovers))
 	}
 	return w.Text.String()
+}
+
+func registrationList(specs []endpoint.Spec) string {
+	var registrations []string
+	for _, spec := range specs {
+		registrations = append(registrations, fmt.Sprintf("%s at %s", spec.EndpointID, spec.NodeGroup))
+	}
+	return strings.Join(registrations, ", ")
 }
 
 // Warnings returns the warnings so far.

@@ -88,6 +88,8 @@ type orphan struct {
 	// Reused means that another endpoint has the resource ID, or that the fleet is about to create one.
 	// It is false if the entry's node group could not be read, because the run may restore the registration.
 	Reused bool
+	// Outside means that the fleet uses nothing in the endpoint's resource group, so it may be another team's.
+	Outside bool
 }
 
 // Deletions returns the number of targets that would be deleted.

@@ -58,9 +58,14 @@ func (s selection) plan(read survey) Plan {
 		}
 	}
 
-	remaining := maps.Clone(s.entries)
+	remaining, groups := maps.Clone(s.entries), s.ownGroups()
+	for _, target := range plan.Targets {
+		groups.include(inventory.ScopeOf(target.Spec.EndpointID), optional)
+	}
 	for _, r := range read.readings {
 		key, left := inventory.Key(r.id), orphan{PrivateEndpointID: r.id, NodeGroup: r.nodeGroup()}
+		_, used := groups[inventory.ScopeOf(r.id)]
+		left.Outside = !used
 		switch entry, listed := remaining[key]; {
 		case r.unchecked:
 			plan.Unchecked = append(plan.Unchecked, left)
