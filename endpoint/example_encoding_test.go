@@ -42,4 +42,5 @@ func ExampleListed_json() {
 	// prod billing (Discovered) 10.0.0.4
 	// prod orders (Active) 10.0.0.6
 	// prod reports (Disconnected) 10.0.0.5
+	// prod theirs (Discovered) 10.9.0.4
 }

@@ -40,7 +40,7 @@ func inEveryState(t *testing.T, handle handler, results map[simulator.EndpointSt
 				t.Fatal("the state has no expected result")
 			}
 			synctest.Test(t, func(t *testing.T) {
-				clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: state, EndpointOptions: endpoint.ClientOptions{FailFast: true}})
+				clouds := sharedClouds(t, &endpointtest.Options{EndpointState: state, EndpointOptions: endpoint.ClientOptions{FailFast: true}})
 				ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 				defer cancel()
 				service, err := clouds.ClientWithoutAzure.Service(ctx, clouds.Spec.NodeGroup, nil)
@@ -49,7 +49,7 @@ func inEveryState(t *testing.T, handle handler, results map[simulator.EndpointSt
 				time.Sleep(15 * time.Minute)
 				wantErrorText(t, err, want.errorText)
 				registration := ""
-				for _, c := range clouds.Simulator.Snapshot().Connections {
+				for _, c := range inGroup(clouds, "network").Connections {
 					registration += c.State
 				}
 				if registration != want.registration {
@@ -148,7 +148,7 @@ func TestWithdrawalOfAHiddenRegistration(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		// The stale list shows the new registration by now.
 		wantErrorText(t, withdraw(t.Context(), service, id), "")
-		if got := clouds.Simulator.Snapshot().Connections[0].State; got != "DELETING" {
+		if got := inGroup(clouds, "network").Connections[0].State; got != "DELETING" {
 			t.Errorf("the registration is %s, want DELETING", got)
 		}
 	})

@@ -118,7 +118,7 @@ func TestRequestAndReview(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				clouds := endpointtest.ForTest(t, nil)
+				clouds := sharedClouds(t, nil)
 				id, ip := requestTwice(t, clouds)
 				service, err := clouds.ClientWithoutAzure.Service(t.Context(), clouds.Spec.NodeGroup, nil)
 				if err != nil {

@@ -65,7 +65,7 @@ func newLoggingClient(clouds *endpointtest.Clouds) (*endpoint.Client, error) {
 
 func TestLifecycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := sharedClouds(t, nil)
 		ctx, cluster, subnet := t.Context(), clouds.Spec.NodeGroup.Cluster, clouds.Spec.SubnetID
 		client, err := newLoggingClient(clouds)
 		if err != nil {
@@ -81,7 +81,7 @@ func TestLifecycle(t *testing.T) {
 			audit(ctx, client, subnet.SubscriptionID, cluster),
 			disconnect(ctx, client, cluster, subnet.String()),
 		)
-		if left := clouds.Simulator.Snapshot(); err != nil || len(left.PrivateEndpoints)+len(left.Connections) != 0 {
+		if left := inGroup(clouds, "network"); err != nil || len(left.PrivateEndpoints)+len(left.Connections) != 0 {
 			t.Errorf("got %v and %+v, want no error and no endpoint", err, left)
 		}
 	})
@@ -89,7 +89,7 @@ func TestLifecycle(t *testing.T) {
 
 func TestSpecOptions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := sharedClouds(t, nil)
 		spec := clouds.Spec
 
 		spec.PrivateIPAddress = "10.0.0.50"
@@ -108,7 +108,7 @@ func TestSpecOptions(t *testing.T) {
 
 func TestAdoptWithReadPermissions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDiscovered})
+		clouds := sharedClouds(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDiscovered})
 		err := errors.Join(
 			clouds.Simulator.DefineAzureRole("Adopter", []string{"Microsoft.Network/privateEndpoints/read", "Microsoft.Network/networkInterfaces/read"}, nil),
 			clouds.Simulator.AssignRole(clouds.Spec.SubnetID.SubscriptionID, "Adopter"),
@@ -125,7 +125,7 @@ func TestAdoptWithReadPermissions(t *testing.T) {
 
 func TestRestoreDeletedEndpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+		clouds := sharedClouds(t, &endpointtest.Options{EndpointState: simulator.EndpointStateActive})
 		ctx, spec := t.Context(), clouds.Spec
 		poller, err := clouds.Azure.BeginDeletePrivateEndpoint(ctx, spec.ID(), nil)
 		if err != nil {
@@ -137,7 +137,7 @@ func TestRestoreDeletedEndpoint(t *testing.T) {
 		if _, err := clouds.Client.Connect(ctx, spec, nil); !errors.Is(err, endpoint.ErrUnusable) {
 			t.Fatalf("got %v, want ErrUnusable", err)
 		}
-		spec.PrivateIPAddress, spec.MaxReplacements = clouds.Simulator.Snapshot().Connections[0].PrivateIPAddress, 1
+		spec.PrivateIPAddress, spec.MaxReplacements = inGroup(clouds, "network").Connections[0].PrivateIPAddress, 1
 		ep, err := clouds.Client.Connect(ctx, spec, nil)
 		if err != nil || ep.Snapshot().PrivateIPAddress != spec.PrivateIPAddress {
 			t.Errorf("the endpoint was not restored at %s: %v", spec.PrivateIPAddress, err)

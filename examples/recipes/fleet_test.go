@@ -71,14 +71,14 @@ func runFleet(ctx context.Context, client *endpoint.Client, saved []byte, specs 
 
 func wantActive(t *testing.T, clouds *endpointtest.Clouds) {
 	t.Helper()
-	if got := clouds.Simulator.Snapshot().Connections; len(got) != 1 || got[0].State != "ACTIVE" {
+	if got := inGroup(clouds, "network").Connections; len(got) != 1 || got[0].State != "ACTIVE" {
 		t.Errorf("got %+v, want one ACTIVE registration", got)
 	}
 }
 
 func TestConnectAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := sharedClouds(t, nil)
 		if err := connectAll(t.Context(), clouds.Client, []endpoint.Spec{clouds.Spec}); err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func TestConnectAll(t *testing.T) {
 // TestRunFleet restarts the loop every two minutes from the state that it saved.
 func TestRunFleet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := sharedClouds(t, nil)
 		var saved []byte
 		for range 5 {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 )
 
 func replace(ctx context.Context, client *endpoint.Client, broken *endpoint.Endpoint) (*endpoint.Endpoint, error) {
@@ -18,7 +17,7 @@ func replace(ctx context.Context, client *endpoint.Client, broken *endpoint.Endp
 
 func TestReplaceKeepsSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clouds := endpointtest.ForTest(t, nil)
+		clouds := sharedClouds(t, nil)
 		spec := clouds.Spec
 		spec.PrivateIPAddress = "10.0.0.50"
 		spec.CustomNetworkInterfaceName = "orders-nic"

@@ -116,7 +116,7 @@ func moveFleet(ctx context.Context, fleets *temporal.Client, from, to string) er
 			return fmt.Errorf("%s has failed; fix, remove or release it first: %w", member.EndpointID.Name, err)
 		}
 	}
-	for batch := range slices.Chunk(members, 500) {
+	for batch := range slices.Chunk(members, 400) {
 		var specs []endpoint.Spec
 		var ids []temporal.EndpointID
 		for _, member := range batch {
