@@ -251,7 +251,7 @@ func TestFleetRejectsAccidentalPruning(t *testing.T) {
 		} {
 			f.wantText(f.fleet(exit.Usage, test.file, test.flags).log, test.want)
 		}
-		f.wantText(f.fleet(exit.Failed, shop("a", "b", "renamed\n  subnet: vnet/missing"), "--prune --yes").log, "a listed endpoint could not be connected")
+		f.wantText(f.fleet(exit.Failed, shop("a", "b", "renamed\n  subnet: vnet/missing"), "--prune --yes").log, "an entry of the fleet file has an error")
 		f.wantEndpoints("a", "b", "c")
 		f.fleet(exit.Done, shop("a"), "--prune --yes --max-deletions 2")
 		f.wantEndpoints("a")

@@ -42,6 +42,8 @@ type Endpoint struct {
 	TagsUpdated bool
 	// TagDifference describes how the tags in Azure differed from the spec when the call ended, or is "".
 	TagDifference string
+	// TagObstacle is why no update can correct that difference, or "". TagRemedy is how to remove the obstacle.
+	TagObstacle, TagRemedy string
 	// LostSettings describes the settings that a replacement omits, if it may have deleted the private endpoint.
 	LostSettings []string
 	// FormerOwner is the owner of a private endpoint that may have been deleted for a replacement.

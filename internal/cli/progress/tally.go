@@ -2,13 +2,18 @@ package progress
 
 import (
 	"fmt"
+	"strings"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // tally counts a fleet's results. It is shown instead of the events of each endpoint.
 type tally struct {
 	total, done, failed int
-	goal                string // the state of an endpoint that is done
+	goal                string          // the state of an endpoint that is done
+	newClusters         map[string]bool // the node groups whose wait has been explained
 }
 
 func (t tally) String() string {
@@ -26,7 +31,7 @@ const tallyTime = time.Minute
 func (p *Display) Count(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total, goal: goal}
+	p.fleet = &tally{total: total, goal: goal, newClusters: map[string]bool{}}
 	if !p.Quiet {
 		p.spin()
 	}
@@ -49,4 +54,18 @@ func (p *Display) Total() {
 	text := p.fleet.String()
 	p.mu.Unlock()
 	p.Print(p.TallyStep, text)
+}
+
+// noteNewCluster explains once for each node group that a fleet waits for a cluster that is being created.
+func (p *Display) noteNewCluster(e endpoint.Event) {
+	if e.Step != endpoint.StepService || !strings.Contains(e.Message, string(tidbcloud.ClusterStateCreating)) {
+		return
+	}
+	p.mu.Lock()
+	explained := p.fleet.newClusters[e.Resource]
+	p.fleet.newClusters[e.Resource] = true
+	p.mu.Unlock()
+	if !explained {
+		p.Print(string(e.Step), e.Resource+": "+e.Message)
+	}
 }

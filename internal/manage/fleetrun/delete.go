@@ -137,7 +137,7 @@ func (r *Run) delete(ctx context.Context, progress Progress, allowed func(checkT
 		if !allowed(checkTargets) && ctx.Err() == nil {
 			return &endpoint.Error{
 				Op: "delete endpoint", Err: endpoint.CodeNotReady,
-				Found: "not deleted, because a listed endpoint could not be connected", Remedy: "fix that endpoint and apply the file again",
+				Found: "not deleted, because an entry of the fleet file has an error", Remedy: "fix that error and apply the file again",
 			}
 		}
 		return nil

@@ -1,0 +1,105 @@
+package fleet_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+func TestReadyAfterRejectedTags(t *testing.T) {
+	t.Parallel()
+	for code, test := range map[string]struct {
+		status int
+		want   endpoint.Code
+		ready  bool
+	}{
+		"ScopeLocked":                       {409, endpoint.CodeLocked, true},
+		"RequestDisallowedByPolicy":         {403, endpoint.CodePolicyDenied, true},
+		"AuthorizationFailed":               {403, endpoint.CodePermissionDenied, true},
+		"DenyAssignmentAuthorizationFailed": {403, endpoint.CodeDenyAssignment, true},
+		"BadRequest":                        {400, endpoint.CodeRequestRejected, false},
+	} {
+		withConnectedMember(t, code, func(t *testing.T, f *taggedFleet) {
+			f.changeTags(t, simulator.Fault{Method: http.MethodPut, Status: test.status, Code: code, Times: -1})
+			for range 3 { // each check repeats the update
+				m, step, always := f.settle(t)
+				if m.Ready != test.ready || always != test.ready || endpoint.CodeOf(m.Err) != test.want || step.Failed != 1 || step.Ready != 0 {
+					t.Fatalf("got Ready %t (always: %t), %v and %+v, want Ready %t and one failure with %s", m.Ready, always, m.Err, step, test.ready, test.want)
+				}
+				if test.ready && (step.PresumedReady != 1 || !m.ReadyAsOf.Equal(m.Looked)) {
+					t.Fatalf("got %d presumed ready as of %v, want 1 as of %v", step.PresumedReady, m.ReadyAsOf, m.Looked)
+				}
+			}
+			f.Sim.ClearFaults()
+			if m, step, _ := f.settle(t); m.Err != nil || m.Message != "" || step.Ready != 1 {
+				t.Errorf("after the denial has ended, got %+v and %+v", m, step)
+			}
+		})
+	}
+}
+
+func TestDeniedTagsHideNoOtherProblem(t *testing.T) {
+	t.Parallel()
+	for name, damage := range map[string]func(*taggedFleet) error{
+		"rejected connection": func(f *taggedFleet) error { return f.Sim.RejectConnection(f.Spec.ID().String(), "") },
+		"denied read": func(f *taggedFleet) error {
+			return f.Sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "privateEndpoints/*", Status: 403, Code: "AuthorizationFailed", Times: -1})
+		},
+	} {
+		withConnectedMember(t, name, func(t *testing.T, f *taggedFleet) {
+			f.changeTags(t, simulator.Fault{Method: http.MethodPut, Status: 409, Code: "ScopeLocked", Times: -1})
+			f.settle(t)
+			fixture.Check(t, damage(f))
+			if m, step, _ := f.settle(t); m.Ready || step.Failed != 1 || step.PresumedReady != 0 {
+				t.Errorf("got %+v and %+v, want a failed member that is not ready", m, step)
+			}
+		})
+	}
+}
+
+// taggedFleet is a fleet with one member.
+type taggedFleet struct {
+	*fixture.Clouds
+	fleet   *endpoint.Fleet
+	restore bool // after each step
+}
+
+func withConnectedMember(t *testing.T, name string, test func(*testing.T, *taggedFleet)) {
+	for _, restore := range []bool{false, true} {
+		t.Run(fmt.Sprint(name, "/restore=", restore), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := &taggedFleet{fixture.New(t, fixture.Options{}), new(endpoint.Fleet), restore}
+				fixture.Check(t, f.fleet.Set(f.Spec))
+				f.settle(t)
+				test(t, f)
+			})
+		})
+	}
+}
+
+func (f *taggedFleet) changeTags(t *testing.T, fault simulator.Fault) {
+	f.Spec.Tags, f.Spec.UpdateTags = map[string]string{"team": "billing"}, true
+	fixture.Check(t, errors.Join(f.Sim.InjectFault(fault), f.fleet.Set(f.Spec)))
+}
+
+// settle steps until the member rests, and waits for its next check. always means Ready after every step.
+func (f *taggedFleet) settle(t *testing.T) (m endpoint.FleetMember, step endpoint.FleetStep, always bool) {
+	for always = true; ; {
+		step, err := f.Client.StepFleet(t.Context(), f.fleet, &endpoint.StepFleetOptions{LookAgainAfter: 15 * time.Minute})
+		if fixture.Check(t, err); f.restore {
+			f.fleet = fixture.Reloaded(t, f.fleet)
+		}
+		m = f.fleet.Members()[0]
+		always = always && m.Ready
+		if time.Sleep(time.Until(step.Next)); step.Working == 0 {
+			return m, step, always
+		}
+	}
+}
