@@ -8,6 +8,9 @@ import (
 )
 
 // Changes records the changes that a run has started.
+//
+// Saved fleets and Reconcile states fix the JSON keys of Changes and [History], so some keys differ from their
+// fields. If you rename a field, keep its key.
 type Changes struct {
 	// Begun contains what was sent since the endpoint was last created, so that a change without effect is not repeated.
 	Begun ActionSet `json:",omitzero"`

@@ -27,8 +27,8 @@ func (t tally) String() string {
 // tallyTime is how often the tally is printed when stderr is not a terminal.
 const tallyTime = time.Minute
 
-// Count starts showing the tally for a fleet of total endpoints.
-func (p *Display) Count(total int, goal string) {
+// StartTally starts showing the tally for a fleet of total endpoints.
+func (p *Display) StartTally(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.fleet = &tally{total: total, goal: goal, newClusters: map[string]bool{}}
@@ -37,8 +37,8 @@ func (p *Display) Count(total int, goal string) {
 	}
 }
 
-// Counted records the result of one endpoint.
-func (p *Display) Counted(succeeded bool) {
+// RecordResult records the result of one endpoint.
+func (p *Display) RecordResult(succeeded bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if succeeded {
@@ -48,8 +48,8 @@ func (p *Display) Counted(succeeded bool) {
 	}
 }
 
-// Total prints the final tally.
-func (p *Display) Total() {
+// PrintTally prints the final tally.
+func (p *Display) PrintTally() {
 	p.mu.Lock()
 	text := p.fleet.String()
 	p.mu.Unlock()
