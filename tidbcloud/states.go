@@ -70,7 +70,7 @@ type EndpointState string
 
 // The connection states (described).
 const (
-	// EndpointStateActive: ready to use.
+	// EndpointStateActive: the endpoint is set up. Its cluster may be paused.
 	EndpointStateActive EndpointState = "ACTIVE"
 	// EndpointStateDeleting: being deleted.
 	EndpointStateDeleting EndpointState = "DELETING"
