@@ -251,3 +251,23 @@ func TestStaleReads(t *testing.T) {
 		wantActive(t, clouds)
 	})
 }
+
+func TestPolicyDeniesTheEndpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clouds := endpointtest.ForTest(t, nil)
+		err := clouds.Simulator.InjectFault(simulator.Fault{
+			Method: http.MethodPut,
+			Path:   "privateEndpoints/*",
+			Status: http.StatusForbidden,
+			Code:   "RequestDisallowedByPolicy",
+			Times:  -1, // every matching request
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = clouds.Client.Connect(t.Context(), clouds.Spec, nil)
+		if !errors.Is(err, endpoint.CodePolicyDenied) {
+			t.Fatalf("got %v, want PolicyDenied", err)
+		}
+	})
+}

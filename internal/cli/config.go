@@ -35,7 +35,7 @@ is "~/.config" on Linux. You can edit the file, and comments in it are preserved
 	group.AddCommand(
 		local(a, &cobra.Command{
 			Use: "set SETTING VALUE", Short: "Save a default value", Args: cobra.ExactArgs(2), ValidArgs: profiles.Settings(),
-			Long: "Save a default value for the flag named SETTING. The settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\". An empty value removes the setting.", Example: base.ExampleText([]string{"config set subnet vnet/default"}),
+			Long: "Save a default value for the flag named SETTING. An empty value removes the setting.\n\nThe settings are \"cluster\", \"node-group\", \"subscription\", \"resource-group\" and \"subnet\".", Example: base.ExampleText([]string{"config set subnet vnet/default"}),
 		}, func(args []string) error {
 			if err := profiles.CheckSetting(args[0]); err != nil {
 				return err

@@ -38,7 +38,7 @@ The "status" field is the value that TiDB Cloud reports.
 
 If an endpoint cannot be read in Azure, a warning is printed, and its state is Unknown instead of
 Active. The exit code is 1 if none of the endpoints can be read. With --no-azure, the state is also
-Unknown, which tables show as "Active (unverified)", but the command succeeds.`,
+Unknown, which tables mark as unverified, but the command succeeds.`,
 		SuggestFor: []string{"list", "ls", "get", "show", "describe"},
 		Examples: []string{
 			"# List the endpoints of the cluster named prod", "status --cluster prod",

@@ -18,7 +18,7 @@ The simulator implements %d of the %d operations on this page. Of those, %d have
 const tableIntroduction = `
 This page lists the management operations of each [simulated resource type](simulator.md#simulated-resources). It does not include data operations, such as reading a blob. The Azure operations come from the Azure SDK for Go (armnetwork v12, armprivatedns, armstorage, armresources and armsubscriptions). The TiDB Cloud operations come from its OpenAPI specification.
 
-Each line has a path and its operations. The simulated operations follow the API specification and documentation. They work in the API versions above each list, and in any versions in parentheses. For a version in parentheses, the status codes match recorded traffic, and the response bodies were compared field by field. An operation that is not simulated returns 501 and suggests the closest simulated route.
+Each line has a path and its operations. The simulated operations follow the API specification and documentation. They work in the API versions above each list, and in any versions in parentheses. The simulator also accepts later versions, and treats them as the latest listed version. For a version in parentheses, the status codes match recorded traffic, and the response bodies were compared field by field. An operation that is not simulated returns 501 and suggests the closest simulated route.
 
 In the paths below, G stands for ` + "`/subscriptions/{subscriptionId}/resourceGroups/{resourceGroupName}`" + ` and S stands for ` + "`/subscriptions/{subscriptionId}`" + `. ` + "`make golden`" + ` generates this page by querying the simulator.
 `
