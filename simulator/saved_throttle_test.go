@@ -1,9 +1,12 @@
 package simulator_test
 
 import (
+	"bytes"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -41,6 +44,26 @@ func TestLoadAppliesThrottleAzure(t *testing.T) {
 		}
 		if got := throttled(loaded); got != test.want {
 			t.Errorf("%+v: got throttling %t", test, got)
+		}
+	}
+}
+
+func TestOldStatesLoadWithThrottleAzure(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"saved-1.json", "tagged-endpoint-14b06757.json", "canceled-deployment-1a14401a.json"} {
+		state, err := os.ReadFile("testdata/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		load := func(throttle bool) simulator.Snapshot {
+			sim, err := simulator.Load(bytes.NewReader(state), &simulator.Options{Clock: simulator.Manual(), ThrottleAzure: throttle})
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			return sim.Snapshot()
+		}
+		if got, want := load(true), load(false); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, want)
 		}
 	}
 }

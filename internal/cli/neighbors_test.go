@@ -59,7 +59,7 @@ func TestHelpExamplesKeepAnotherTeamsEndpoint(t *testing.T) {
 	cases.Run()
 }
 
-var printedCommand = regexp.MustCompile(`run[a-z ]*:\n  tidbprivatelink (.*)`)
+var printedCommand = regexp.MustCompile(`run[a-z ]*:\n  tidbprivatelink (.*(\n  tidbprivatelink .*)*)`)
 
 // printed returns the command that a run suggests or resumes with.
 func (s *script) printed(r result) string {
@@ -142,7 +142,7 @@ func TestFleetCleanupKeepsAnotherTeamsEndpoint(t *testing.T) {
 				s := newScript(t, simulator.Options{})
 				s.addNeighbor("Gone", add+" state=Gone")
 				r := s.command(step{words: s.split("fleet -f - --prune --dry-run"), input: shop("new")})
-				if !strings.Contains(s.normalize(r.log), "orders: still registered at cluster $CLUSTER") {
+				if !strings.Contains(s.normalize(r.log), "<$SUB/theirs/orders>: still registered at cluster $CLUSTER") {
 					t.Errorf("got no warning about the other resource group:\n%s", r.log)
 				}
 				run(s, cleanupCommands(t, r))
@@ -157,7 +157,7 @@ func TestFleetCleanupKeepsAnotherTeamsEndpoint(t *testing.T) {
 					names = append(names, fmt.Sprint("app", i))
 				}
 				r := s.command(step{words: s.split("fleet -f - --dry-run --cluster prod"), input: shop(names...)})
-				run(s, strings.Split(s.printed(r), " && tidbprivatelink "))
+				run(s, strings.Split(s.printed(r), "\n  tidbprivatelink "))
 			})
 		})
 	}

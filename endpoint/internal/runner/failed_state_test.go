@@ -108,6 +108,26 @@ func TestResumedDeletionReportsNoCreation(t *testing.T) {
 	})
 }
 
+func TestFailedDeletionOfAReplacementReportsNoCreation(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{Record: true})
+		_, err := w.Client.Connect(t.Context(), w.Spec, nil)
+		fixture.Check(t, errors.Join(err, w.Sim.RejectConnection(w.Spec.ID().String(), "")))
+		fixture.Check(t, w.Sim.SetReadLag(simulator.ReadLag{Azure: time.Second, Steady: true}))
+		failOperations(t, w, http.MethodDelete, "InternalServerError", -1)
+		w.Spec.MaxReplacements = 1
+		ctx := endpoint.WithProgress(t.Context(), func(e endpoint.Event) {
+			if e.Step == endpoint.StepCreate {
+				t.Errorf("got the event %s %s", e.Step, e.State)
+			}
+		})
+		if _, err := w.Client.Connect(ctx, w.Spec, nil); !errors.Is(err, endpoint.ErrTemporary) {
+			t.Errorf("got %v, want the transient failure of the deletion", err)
+		}
+	})
+}
+
 // withoutResultEvents returns a context that fails the test if a deletion reports another operation's result.
 func withoutResultEvents(t *testing.T) context.Context {
 	return endpoint.WithProgress(t.Context(), func(e endpoint.Event) {

@@ -17,8 +17,6 @@ import (
 type Deletion struct {
 	// Spec has no endpoint ID if a search found nothing.
 	Spec endpoint.Spec
-	// Searched means that a search has supplied the subscription or the resource group.
-	Searched bool
 	// ClusterMissing means that the search did not find the cluster, and so saw none of its registrations.
 	ClusterMissing bool
 	// InAzure means that a read has returned the private endpoint.
@@ -46,15 +44,17 @@ func FindDeletion(ctx context.Context, s *session.Session, n locate.Names, p loc
 	}
 
 	d := Deletion{Spec: a.spec, byName: a.byName}
-	if d.Spec.EndpointID = id; d.Selected() && a.needsSearch() {
-		d.Searched, d.ClusterMissing = true, c.found.tidbErr != nil
+	d.Spec.EndpointID = id
+	searched := d.Selected() && a.needsSearch()
+	if searched {
+		d.ClusterMissing = c.found.tidbErr != nil
 		_, c.readErr = inventory.Get(ctx, s.Azure, id) // the search may have found only a registration
 	}
 	if d.Selected() && !c.missingInAzure() {
 		d.InAzure = c.readErr == nil // Disconnect reports any other error, and what it means for the deletion
 		return d, nil
 	}
-	d.Leftovers = findLeftovers(ctx, s, d.Spec, c.found.inSubscription(ctx, s, id.SubscriptionID), a.byName && !d.Searched)
+	d.Leftovers = findLeftovers(ctx, s, d.Spec, c.found.inSubscription(ctx, s, id.SubscriptionID), a.byName && !searched)
 	return d, ctx.Err()
 }
 

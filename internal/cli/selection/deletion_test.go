@@ -292,7 +292,7 @@ func TestDeletionAtAClusterInAnotherProject(t *testing.T) {
 }
 
 func TestDeletionReportsHowItWasFound(t *testing.T) {
-	type found struct{ searched, clusterMissing, inAzure bool }
+	type found struct{ clusterMissing, inAzure bool }
 	for name, test := range map[string]struct {
 		situation
 		want found
@@ -307,7 +307,7 @@ func TestDeletionReportsHowItWasFound(t *testing.T) {
 		},
 		"search": {
 			situation{endpoints: have(working("a"))},
-			found{searched: true, inAzure: true},
+			found{inAzure: true},
 		},
 		"no match": {
 			situation{},
@@ -315,12 +315,12 @@ func TestDeletionReportsHowItWasFound(t *testing.T) {
 		},
 		"deleted cluster": {
 			situation{endpoints: have(disconnected("a")), defaults: inSubscription, flags: locate.Names{Cluster: "3"}},
-			found{searched: true, clusterMissing: true, inAzure: true},
+			found{clusterMissing: true, inAzure: true},
 		},
 	} {
 		test.run(t, name, func(f *fixture) {
 			d, err := f.findDeletion()
-			if got := (found{d.Searched, d.ClusterMissing, d.InAzure}); err != nil || got != test.want {
+			if got := (found{d.ClusterMissing, d.InAzure}); err != nil || got != test.want {
 				f.Errorf("got %+v, %v; want %+v", got, err, test.want)
 			}
 		})

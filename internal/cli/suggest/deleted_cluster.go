@@ -85,8 +85,8 @@ func ofFormerCluster(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapsh
 	return dead(e) && !target.Equal(current) && strings.EqualFold(target.SubscriptionID, current.SubscriptionID)
 }
 
-// audit returns the command that deletes dead endpoints, or "". It omits the endpoints that another cluster
-// lists, because the user has then probably selected the wrong cluster.
+// audit returns the commands that delete dead endpoints, one per line, or "". It omits the endpoints that another
+// cluster lists, because the user has then probably selected the wrong cluster.
 func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpointID) string {
 	connections, _ := s.session.Everywhere(ctx) // the audit makes its own checks
 	listed := map[string]bool{}
@@ -103,5 +103,5 @@ func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpoint
 	for command := range s.cleanups(leftovers, "--all-clusters", "--kind", string(endpoint.FindingKindDead)) {
 		commands = append(commands, command)
 	}
-	return strings.Join(commands, " && ")
+	return strings.Join(commands, "\n  ")
 }

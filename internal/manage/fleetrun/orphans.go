@@ -48,7 +48,7 @@ func (r *Run) orphanWarning(found []endpoint.Spec) Warning {
 	if len(r.leftovers) > 0 {
 		text += awaitAzure + "[. A host name that may still work needs a second step with {DeleteFindingsOptions.HostNamesUnused}]"
 	}
-	return Warning{Text: text + "; to check and delete such registrations, ", Orphans: orphans}
+	return Warning{Text: text + "; make sure that none is another team's. Then, to check and delete them, ", Orphans: orphans}
 }
 
 // warnOfOutsideOrphans warns of the registrations that may be another team's. It advises no deletion.
@@ -56,10 +56,10 @@ func (r *Run) warnOfOutsideOrphans() {
 	outside := groups{}
 	for _, o := range r.deletions.Orphans {
 		if o.Outside {
-			outside.add(o.NodeGroup.Cluster, endpoint.Spec{EndpointID: o.PrivateEndpointID})
+			outside[o.NodeGroup.Cluster] = append(outside[o.NodeGroup.Cluster], o.String()) // an entry can have the same name
 		}
 	}
-	r.warnOfEach(outside, "still registered at cluster %s, but the private endpoint may be gone. The fleet does not use its resource group, so it may be another team's; if it is yours, check it with {Client.Audit}")
+	r.warnOfEach(outside, "still registered at cluster %s, but the private endpoint may be gone. A registration outside the fleet's resource groups may be another team's; check your own with {Client.Audit}")
 }
 
 // warnOfUnchecked warns of the registrations that the plan could not check.

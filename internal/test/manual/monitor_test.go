@@ -23,6 +23,9 @@ func TestMonitorScript(t *testing.T) {
 	pause := control("commands/PauseCluster", `{"clusterId":"CLUSTER_ID"}`)
 	deleteCluster := control("requests", `{"method":"DELETE","path":"/v1beta1/clusters/CLUSTER_ID"}`)
 	later := control("clock/advance", `{"duration":"1h"}`)
+	hideNeighbors := control("faults", `{"cloud":"azure","path":"resourceGroups/theirs/**","status":403,"times":-1}`)
+	acceptWithoutAddress := control("requests",
+		`{"method":"POST","path":"/v1beta1/clusters/CLUSTER_ID/tidbNodeGroups/NODE_GROUP_ID/privateEndpointConnections","body":{"endpointId":"ENDPOINT_ID"}}`)
 	healthy, unchecked := command{code: "0"}, command{code: "1"}
 	broken := command{code: "1", output: `{"notWorking":[".../orders"]}`}
 	for name, test := range map[string]struct {
@@ -32,6 +35,8 @@ func TestMonitorScript(t *testing.T) {
 		"working":                 {[]string{addOrders}, healthy},
 		"paused":                  {[]string{addOrders, pause, later}, healthy},
 		"file saved on Windows":   {[]string{addOrders, `printf '\357\273\277ENDPOINT_ID \r\n\r\n' | LC_ALL=C tr a-z A-Z > endpoints.txt`}, healthy},
+		"unreadable neighbors":    {[]string{addOrders, hideNeighbors}, healthy},
+		"no registered address":   {[]string{addOrdersIn("Discovered"), acceptWithoutAddress, later, "tidbprivatelink status ENDPOINT_ID --cluster CLUSTER_ID | grep '^status *Active'"}, broken},
 		"deleted in both clouds":  {nil, broken},
 		"deleted in Azure":        {[]string{addOrdersIn("Gone")}, broken},
 		"registration deleted":    {[]string{addOrdersIn("Deleting"), later}, broken},
