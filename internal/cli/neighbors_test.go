@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -136,11 +137,10 @@ func TestFleetCleanupKeepsAnotherTeamsEndpoint(t *testing.T) {
 				s.t.Errorf("%d commands left %q, want %d commands that leave nothing", len(commands), left, wantCommands)
 			}
 		}
-		add := fmt.Sprint("> repeat ", count, " sim AddEndpoint name=app%d subnetId=$SUBNET")
 		t.Run(fmt.Sprint(count, " orphaned registrations"), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newScript(t, simulator.Options{})
-				s.addNeighbor("Gone", add+" state=Gone")
+				s.addNeighbor("Gone", addApps(count)+" state=Gone")
 				r := s.command(step{words: s.split("fleet -f - --prune --dry-run"), input: shop("new")})
 				if !strings.Contains(s.normalize(r.log), "<$SUB/theirs/orders>: still registered at cluster $CLUSTER") {
 					t.Errorf("got no warning about the other resource group:\n%s", r.log)
@@ -150,15 +150,39 @@ func TestFleetCleanupKeepsAnotherTeamsEndpoint(t *testing.T) {
 		})
 		t.Run(fmt.Sprint(count, " endpoints of a deleted cluster"), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := newScript(t, simulator.Options{})
-				s.addNeighbor("Active", add, "> api DELETE clusters/$CLUSTER", "> wait 1h", "> sim AddCluster displayName=prod")
-				var names []string
-				for i := range count {
-					names = append(names, fmt.Sprint("app", i))
-				}
-				r := s.command(step{words: s.split("fleet -f - --dry-run --cluster prod"), input: shop(names...)})
+				s, r := planAfterClusterDeletion(t, count, "table")
 				run(s, strings.Split(s.printed(r), "\n  tidbprivatelink "))
 			})
 		})
 	}
+}
+
+func TestFleetCleanupIsOneCommandInJSON(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, r := planAfterClusterDeletion(t, 60, "json")
+		var report struct{ Error struct{ Command string } }
+		lines := strings.Split(strings.TrimSpace(r.log), "\n")
+		s.check(json.Unmarshal([]byte(lines[len(lines)-1]), &report))
+		s.must(step{words: s.split(strings.TrimPrefix(report.Error.Command, "tidbprivatelink ") + " --yes")})
+		if left := s.endpointsIn("network"); left != "" {
+			t.Errorf("the command left %s", left)
+		}
+	})
+}
+
+// addApps returns the step that adds the endpoints app0, app1 and so on.
+func addApps(count int) string {
+	return fmt.Sprint("> repeat ", count, " sim AddEndpoint name=app%d subnetId=$SUBNET")
+}
+
+// planAfterClusterDeletion previews a fleet whose cluster was re-created. Another team used that cluster too.
+func planAfterClusterDeletion(t *testing.T, count int, format string) (*script, result) {
+	s := newScript(t, simulator.Options{})
+	s.addNeighbor("Active", addApps(count), "> api DELETE clusters/$CLUSTER", "> wait 1h", "> sim AddCluster displayName=prod")
+	var names []string
+	for i := range count {
+		names = append(names, fmt.Sprint("app", i))
+	}
+	return s, s.command(step{words: s.split("fleet -f - --dry-run --cluster prod -o " + format), input: shop(names...)})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -99,8 +100,12 @@ func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpoint
 			leftovers = append(leftovers, Leftover{ID: id})
 		}
 	}
+	flags := []string{"--all-clusters", "--kind", string(endpoint.FindingKindDead)}
+	if len(leftovers) > 0 && s.app.Output == output.FormatJSON {
+		return s.cleanup(leftovers, flags) // scripts expect one command, to which they can append --yes
+	}
 	var commands []string
-	for command := range s.cleanups(leftovers, "--all-clusters", "--kind", string(endpoint.FindingKindDead)) {
+	for command := range s.cleanups(leftovers, flags...) {
 		commands = append(commands, command)
 	}
 	return strings.Join(commands, "\n  ")
