@@ -80,7 +80,8 @@ func adviseManualDeletion(err error) error {
 	const remedy = "if the API key has an owner role and only this check keeps failing, " +
 		"delete the private endpoint in Azure, then delete its registration[ with {Client.Disconnect}]"
 	advised := *cause
-	return failure.Advise(&advised, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(cause.Remedy, cause.Advice), remedy}))
+	errs.AddAdvice(&advised, remedy)
+	return &advised
 }
 
 // refusesKey reports whether an error is one of TiDB Cloud's documented refusals of an API key.

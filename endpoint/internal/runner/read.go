@@ -165,5 +165,6 @@ func (r *Run) readDenied(err error) error {
 	named := *denial
 	named.Found += "; TiDB Cloud still has registration " + connection.ID + " at " + r.service.Group.String()
 	const cleanUp = "if the resource group or the subscription was deleted, delete the registration on the cluster's Networking page in the TiDB Cloud console"
-	return failure.Advise(&named, errs.JoinAdvice([]failure.Advice{failure.AdviceOf(named.Remedy, named.Advice), cleanUp}))
+	errs.AddAdvice(&named, cleanUp)
+	return &named
 }

@@ -13,7 +13,7 @@ import (
 type tally struct {
 	total, done, failed int
 	goal                string          // the state of an endpoint that is done
-	newClusters         map[string]bool // the node groups whose wait has been explained
+	explained           map[string]bool // the node groups whose wait has been explained
 }
 
 func (t tally) String() string {
@@ -31,7 +31,7 @@ const tallyTime = time.Minute
 func (p *Display) StartTally(total int, goal string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.fleet = &tally{total: total, goal: goal, newClusters: map[string]bool{}}
+	p.fleet = &tally{total: total, goal: goal, explained: map[string]bool{}}
 	if !p.Quiet {
 		p.spin()
 	}
@@ -62,8 +62,8 @@ func (p *Display) noteNewCluster(e endpoint.Event) {
 		return
 	}
 	p.mu.Lock()
-	explained := p.fleet.newClusters[e.Resource]
-	p.fleet.newClusters[e.Resource] = true
+	explained := p.fleet.explained[e.Resource]
+	p.fleet.explained[e.Resource] = true
 	p.mu.Unlock()
 	if !explained {
 		p.Print(string(e.Step), e.Resource+": "+e.Message)

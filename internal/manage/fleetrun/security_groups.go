@@ -2,19 +2,12 @@ package fleetrun
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 )
-
-// missingGroups returns the application security groups of a spec that are not among joined.
-func missingGroups(spec endpoint.Spec, joined []string) []string {
-	return slices.DeleteFunc(slices.Clone(spec.ApplicationSecurityGroupIDs), func(id string) bool {
-		return slices.ContainsFunc(joined, func(other string) bool { return strings.EqualFold(id, other) })
-	})
-}
 
 // withoutJoinedGroups removes the application security groups that an endpoint is already in from its spec. They
 // need no step, but a plan's warnings about them would keep the entry from being skipped.
@@ -24,7 +17,7 @@ func (r *Run) withoutJoinedGroups(specs []endpoint.Spec) []endpoint.Spec {
 		joined[inventory.Key(m.Spec.EndpointID)] = m.Existing.ApplicationSecurityGroupIDs
 	}
 	for i, spec := range specs {
-		specs[i].ApplicationSecurityGroupIDs = missingGroups(spec, joined[inventory.Key(spec.EndpointID)])
+		specs[i].ApplicationSecurityGroupIDs = locate.MissingGroups(spec.ApplicationSecurityGroupIDs, joined[inventory.Key(spec.EndpointID)])
 	}
 	return specs
 }

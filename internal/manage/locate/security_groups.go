@@ -1,6 +1,9 @@
 package locate
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -16,4 +19,11 @@ func securityGroupIDs(groups []string, endpoint privatelink.PrivateEndpointID) (
 		ids = append(ids, id)
 	}
 	return ids
+}
+
+// MissingGroups returns the wanted application security groups that are not among joined. It ignores letter case.
+func MissingGroups(wanted, joined []string) []string {
+	return slices.DeleteFunc(slices.Clone(wanted), func(id string) bool {
+		return slices.ContainsFunc(joined, func(other string) bool { return strings.EqualFold(id, other) })
+	})
 }
