@@ -32,6 +32,9 @@ func TestLoadAppliesThrottleAzure(t *testing.T) {
 			if handler.ServeHTTP(response, request); response.Code == http.StatusTooManyRequests {
 				return true
 			}
+			if response.Code != http.StatusOK && response.Code != http.StatusCreated {
+				t.Fatalf("write %d failed with %d: %s", i, response.Code, response.Body)
+			}
 		}
 		return false
 	}

@@ -35,6 +35,18 @@ func (s *script) endpointsIn(group string) string {
 // The reader's endpoint does not exist, so that a search by name finds only the other team's endpoint.
 func TestHelpExamplesKeepAnotherTeamsEndpoint(t *testing.T) {
 	t.Parallel()
+	states := []string{"Active", "Discovered", "Failed", "Gone"} // of the other team's endpoint
+	// exitCodes has the result in each state. The other examples exit with 0.
+	exitCodes := map[string][4]int{
+		"accept orders":            {1, 1, 1, 1},
+		"audit --all-clusters":     {0, 3, 3, 3},
+		"connection-string orders": {0, 1, 1, 1},
+		"disconnect orders":        {0, 0, 0, 1},
+		"export --cluster":         {1, 1, 1, 1},
+		"inspect orders":           {3, 3, 3, 3},
+		"plan orders":              {3, 3, 3, 3},
+		"verify orders":            {1, 1, 1, 1},
+	}
 	cases := testsize.Table(t)
 	for _, c := range commands() {
 		for _, line := range examples(t, c) {
@@ -43,14 +55,18 @@ func TestHelpExamplesKeepAnotherTeamsEndpoint(t *testing.T) {
 			}
 			filled := strings.NewReplacer(`"$SUBNET_ID"`, "$SUBNET", `"$ENDPOINT_ID"`, "<$SUB/network/orders>", `"$SUBSCRIPTION_ID"`, "$SUB", "fleet.yaml", "-").Replace(strings.Join(line, " "))
 			leadsToChange := line[0] == "export" || line[0] == "inspect" // their output is adopted or run
-			for _, state := range []string{"Active", "Discovered", "Failed", "Gone"} {
-				cases.Add(line[0]+" "+line[1]+" "+state, func(t *testing.T) {
+			name := line[0] + " " + line[1]
+			for i, state := range states {
+				cases.Add(name+" "+state, func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) {
 						s := newScript(t, simulator.Options{})
-						s.addNeighbor(state, "> profile")
+						s.addNeighbor(state, "> profile", "> sim AddVirtualNetwork name=orders-vnet", "> sim AddVirtualNetwork name=billing-vnet")
 						r := s.command(step{words: s.split(filled), input: fleetdoc.Example})
-						if r.code == exit.Usage || leadsToChange && strings.Contains(r.out, "10.9.0.4") {
-							t.Errorf("%s is invalid or selects the other team's endpoint: %+v", filled, r)
+						if want := exitCodes[name][i]; r.code != want {
+							t.Errorf("%s: got %+v, want exit code %d", filled, r, want)
+						}
+						if leadsToChange && strings.Contains(r.out, "10.9.0.4") {
+							t.Errorf("%s selects the other team's endpoint: %+v", filled, r)
 						}
 					})
 				})
@@ -118,6 +134,9 @@ func TestFailedUnregistrationNamesTheSelectedEndpoint(t *testing.T) {
 				s.play("> profile cluster=$CLUSTER\n> sim AddEndpoint name=orders subnetId=$SUBNET state=Discovered\n")
 				s.check(s.sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Status: status, Times: -1}))
 				got := s.play("> " + verb + " orders --no-azure --yes\n")
+				if !strings.Contains(got, fmt.Sprint(": ", status)) || !strings.HasSuffix(got, "exit 1\n") {
+					t.Errorf("want a deletion that fails with status %d:\n%s", status, got)
+				}
 				if strings.Contains(got, "again, add --subscription $SUB --resource-group network") != mayHaveDeleted {
 					t.Errorf("status %d: want the flags only if the registration may be gone:\n%s", status, got)
 				}

@@ -47,18 +47,18 @@ func TestReadyAfterRejectedTags(t *testing.T) {
 
 func TestDeniedTagsHideNoOtherProblem(t *testing.T) {
 	t.Parallel()
-	for name, damage := range map[string]func(*taggedFleet) error{
-		"rejected connection": func(f *taggedFleet) error { return f.Sim.RejectConnection(f.Spec.ID().String(), "") },
-		"denied read": func(f *taggedFleet) error {
+	for want, damage := range map[endpoint.Code]func(*taggedFleet) error{
+		endpoint.CodeUnusable: func(f *taggedFleet) error { return f.Sim.RejectConnection(f.Spec.ID().String(), "") },
+		endpoint.CodePermissionDenied: func(f *taggedFleet) error {
 			return f.Sim.InjectFault(simulator.Fault{Method: http.MethodGet, Path: "privateEndpoints/*", Status: 403, Code: "AuthorizationFailed", Times: -1})
 		},
 	} {
-		withConnectedMember(t, name, func(t *testing.T, f *taggedFleet) {
+		withConnectedMember(t, string(want), func(t *testing.T, f *taggedFleet) {
 			f.changeTags(t, simulator.Fault{Method: http.MethodPut, Status: 409, Code: "ScopeLocked", Times: -1})
 			f.settle(t)
 			fixture.Check(t, damage(f))
-			if m, step, _ := f.settle(t); m.Ready || step.Failed != 1 || step.PresumedReady != 0 {
-				t.Errorf("got %+v and %+v, want a failed member that is not ready", m, step)
+			if m, step, _ := f.settle(t); m.Ready || endpoint.CodeOf(m.Err) != want || step.Failed != 1 || step.PresumedReady != 0 {
+				t.Errorf("got %+v and %+v, want a member that has failed with %s and is not ready", m, step, want)
 			}
 		})
 	}
@@ -93,12 +93,14 @@ func (f *taggedFleet) changeTags(t *testing.T, fault simulator.Fault) {
 func (f *taggedFleet) settle(t *testing.T) (m endpoint.FleetMember, step endpoint.FleetStep, always bool) {
 	for always = true; ; {
 		step, err := f.Client.StepFleet(t.Context(), f.fleet, &endpoint.StepFleetOptions{LookAgainAfter: 15 * time.Minute})
-		if fixture.Check(t, err); f.restore {
+		fixture.Check(t, err)
+		if f.restore {
 			f.fleet = fixture.Reloaded(t, f.fleet)
 		}
 		m = f.fleet.Members()[0]
 		always = always && m.Ready
-		if time.Sleep(time.Until(step.Next)); step.Working == 0 {
+		time.Sleep(time.Until(step.Next))
+		if step.Working == 0 {
 			return m, step, always
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -69,7 +70,9 @@ func TestAcceptedEndpointGetsNoAdviceToDelete(t *testing.T) {
 					fixture.Check(t, err)
 					failUpdate(t, w)
 					err = create(t.Context(), w)
-					if err == nil || strings.Contains(err.Error(), keptUntilDeleted) {
+					// A resumed call cannot read the operation, so it reports only the state.
+					repairFailed := regexp.MustCompile("the operation failed: NotSupported|state Failed after the request to create it")
+					if err == nil || !repairFailed.MatchString(err.Error()) || strings.Contains(err.Error(), keptUntilDeleted) {
 						t.Errorf("got %v, want a failed repair without advice to delete", err)
 					}
 				})

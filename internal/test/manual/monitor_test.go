@@ -26,7 +26,8 @@ func TestMonitorScript(t *testing.T) {
 	hideNeighbors := control("faults", `{"cloud":"azure","path":"resourceGroups/theirs/**","status":403,"times":-1}`)
 	acceptWithoutAddress := control("requests",
 		`{"method":"POST","path":"/v1beta1/clusters/CLUSTER_ID/tidbNodeGroups/NODE_GROUP_ID/privateEndpointConnections","body":{"endpointId":"ENDPOINT_ID"}}`)
-	healthy, unchecked := command{code: "0"}, command{code: "1"}
+	healthy := command{code: "0"}
+	unchecked := func(code string) command { return command{code: "1", output: `{"error":{"code":"` + code + `",...`} }
 	broken := command{code: "1", output: `{"notWorking":[".../orders"]}`}
 	for name, test := range map[string]struct {
 		setup []string
@@ -44,11 +45,11 @@ func TestMonitorScript(t *testing.T) {
 		"pending":                 {[]string{addOrdersIn("Pending")}, broken},
 		"wrong address":           {[]string{addOrdersIn("WrongAddress")}, broken},
 		"paused and disconnected": {[]string{addOrdersIn("Disconnected"), pause, later}, broken},
-		"Azure denied":            {[]string{addOrders, fail("azure", "403")}, unchecked},
-		"paused and Azure denied": {[]string{addOrders, pause, later, fail("azure", "403")}, unchecked},
-		"key rejected":            {[]string{addOrders, fail("tidbcloud", "401")}, unchecked},
+		"Azure denied":            {[]string{addOrders, fail("azure", "403")}, unchecked("PermissionDenied")},
+		"paused and Azure denied": {[]string{addOrders, pause, later, fail("azure", "403")}, unchecked("PermissionDenied")},
+		"key rejected":            {[]string{addOrders, fail("tidbcloud", "401")}, unchecked("AuthenticationFailed")},
 		"empty file":              {[]string{addOrders, "echo > endpoints.txt"}, command{code: "5", output: "...endpoints.txt is empty"}},
-		"missing file":            {[]string{addOrders, "rm endpoints.txt"}, command{code: "2"}},
+		"missing file":            {[]string{addOrders, "rm endpoints.txt"}, command{code: "2", output: "jq: ...endpoints.txt..."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, text := range append([]string{control("reset", `{"speed":0}`), addNeighbors, "echo ENDPOINT_ID > endpoints.txt"}, test.setup...) {
