@@ -83,3 +83,34 @@ func TestDeploymentInPart(t *testing.T) {
 		t.Errorf("errors %q, want one that names the deployment", f.errors)
 	}
 }
+
+// stoppingT is a test whose Errorf does not return, as in Ginkgo.
+type stoppingT struct{ fakeT }
+
+func (s *stoppingT) Errorf(format string, args ...any) {
+	s.fakeT.Errorf(format, args...)
+	panic(s)
+}
+
+func TestJournalIsPrintedIfErrorfDoesNotReturn(t *testing.T) {
+	t.Parallel()
+	for path, want := range map[string]string{"clusters": "never fired", "vpcPeerings": "is not simulated"} {
+		t.Run(want, func(t *testing.T) {
+			test := new(stoppingT)
+			sim := simulator.ForTest(test, nil)
+			if err := sim.InjectFault(simulator.Fault{Path: "privateEndpoints/*", Status: 403, MayMiss: path != "clusters"}); err != nil {
+				t.Fatal(err)
+			}
+			get(t, sim, "https://dedicated.tidbapi.com/v1beta1/"+path)
+			defer func() {
+				if stopped := recover(); stopped != test || !strings.Contains(test.errors[0], want) {
+					t.Errorf("the test ended with %v and the errors %q, want %q", stopped, test.errors, want)
+				}
+				if len(test.logs) != 1 || !strings.Contains(test.logs[0], path) {
+					t.Errorf("got the logs %q, want the journal", test.logs)
+				}
+			}()
+			test.end()
+		})
+	}
+}
