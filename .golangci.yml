@@ -33,7 +33,7 @@ linters:
       - '^internal/manage/locate/(names|names_test)\.go$'
       - '^internal/manage/problem/(problem|problem_test|words)\.go$'
       - '^endpoint/(action|audit|audit_internal_test|client|client_test|connect|connection|connection_string|connection_string_internal_test)\.go$'
-      - '^endpoint/(disconnect|doc|endpoint|errors|errors_test|event|example_controller_test|example_inspect_test|example_test)\.go$'
+      - '^endpoint/(disconnect|doc|endpoint|errors|errors_test|event|example_test)\.go$'
       - '^endpoint/(fleet|fleet_connect_all|fleet_step|inspect|plan|reconcile|report|report_test|service)\.go$'
       - '^endpoint/(spec|status|status_test)\.go$'
       - '^endpoint/internal/audit/(audit|audit_test|judge|look)\.go$'

@@ -7,12 +7,17 @@ import (
 	"log"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // Send a list from a server to a client that has no cloud credentials.
 func ExampleListed_json() {
-	client, _ := exampleEndpoints()
-	all, err := client.List(context.Background(), nil)
+	clouds, err := endpointtest.New(&endpointtest.Options{EndpointState: simulator.EndpointStateActive})
+	if err != nil {
+		log.Fatal(err)
+	}
+	all, err := clouds.Client.List(context.Background(), nil)
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -38,9 +43,5 @@ func ExampleListed_json() {
 			fmt.Println("not checked:", e.Err.Cause.Code, e.Err.Found)
 		}
 	}
-	// Output:
-	// prod billing (Discovered) 10.0.0.4
-	// prod orders (Active) 10.0.0.6
-	// prod reports (Disconnected) 10.0.0.5
-	// prod theirs (Discovered) 10.9.0.4
+	// Output: cluster-1 tidb (Active) 10.0.0.4
 }

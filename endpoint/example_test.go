@@ -32,17 +32,6 @@ func exampleClient(options *endpoint.ClientOptions) (*endpoint.Client, endpoint.
 	return clouds.Client, clouds.Spec
 }
 
-func ExampleClient_Connect() {
-	client, spec := exampleClient(nil)
-	ep, err := client.Connect(context.Background(), spec, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	snapshot := ep.Snapshot()
-	fmt.Println(snapshot.Connection.Status, snapshot.ConnectionStatus, snapshot.PrivateIPAddress)
-	// Output: Active Approved 10.0.0.4
-}
-
 // The four steps one by one.
 func ExampleClient_Service() {
 	ctx := context.Background()

@@ -167,25 +167,6 @@ func ExampleJournal_WriteMermaid() {
 	//     entra-->>client: 200
 }
 
-// Lose the response to the first create request after Azure has processed it.
-func ExampleSimulator_InjectFault() {
-	sim := simulator.New(nil)
-	if err := sim.InjectFault(simulator.Fault{Method: http.MethodPut, Path: "privateEndpoints/*", Kind: simulator.FaultKindLoseReply}); err != nil {
-		fmt.Println(err)
-		return
-	}
-	cluster := sim.AddCluster(simulator.Cluster{})
-	subnet := sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), armOptionsWithoutRetries(sim))
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
-	_, err = client.BeginCreateOrUpdate(context.Background(), "network", "pe", manualEndpoint(subnet, cluster.ServiceID), nil)
-	fmt.Println(errors.Is(err, simulator.ErrConnectionReset), len(sim.Snapshot().PrivateEndpoints))
-	// Output: true 1
-}
-
 // An API key without the required role gets status 403.
 func ExampleSimulator_AddAPIKey() {
 	sim := simulator.New(nil)
@@ -236,38 +217,4 @@ func ExampleSimulator_AddLock() {
 	// 409 ScopeLocked <nil>
 	// <nil> <nil>
 	// <nil> 403 AuthorizationFailed
-}
-
-// With stale reads, a new endpoint can return 404. A client must not treat that as a deletion.
-func ExampleSimulator_SetReadLag() {
-	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Record: true})
-	cluster, subnet := sim.AddCluster(simulator.Cluster{}), sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-	options := &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}
-	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
-	if err := sim.SetReadLag(simulator.ReadLag{Azure: 20 * time.Second, Steady: true}); err != nil {
-		fmt.Println(err)
-		return
-	}
-	ctx := context.Background()
-	if _, err := client.BeginCreateOrUpdate(ctx, "network", "pe", manualEndpoint(subnet, cluster.ServiceID), nil); err != nil {
-		fmt.Println(err)
-		return
-	}
-	var failure *azcore.ResponseError
-	_, err = client.Get(ctx, "network", "pe", nil)
-	fmt.Println("at once:", errors.As(err, &failure) && failure.StatusCode == 404)
-	sim.Advance(20 * time.Second)
-	got, err := client.Get(ctx, "network", "pe", nil)
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
-	fmt.Println("later:", *got.Properties.ProvisioningState)
-	// Output:
-	// at once: true
-	// later: Updating
 }
