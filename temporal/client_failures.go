@@ -16,7 +16,7 @@ func (c *Client) messageOf(failure *failurepb.Failure) string {
 	if failure.GetEncodedAttributes() != nil && !c.canDecode(failure) {
 		return failure.GetMessage() + "; to read it, set ClientOptions.DataConverter to the workers' data converter"
 	}
-	converter.DecodeCommonFailureAttributes(c.converter, failure)
+	converter.DecodeCommonFailureAttributes(c.converter(), failure)
 	return failure.GetMessage()
 }
 
@@ -31,12 +31,12 @@ func (c *Client) decoded(err error) error {
 	if decodedBySDK := rejected.Message() != failure.GetMessage(); decodedBySDK || !c.canDecode(failure) {
 		return err
 	}
-	options := temporal.DefaultFailureConverterOptions{DataConverter: c.converter}
+	options := temporal.DefaultFailureConverterOptions{DataConverter: c.converter()}
 	return temporal.NewDefaultFailureConverter(options).FailureToError(failure)
 }
 
 // canDecode reports whether a failure has an encoded message that the client's converter can read.
 func (c *Client) canDecode(failure *failurepb.Failure) bool {
 	encoded := failure.GetEncodedAttributes()
-	return encoded != nil && c.converter.FromPayload(encoded, new(any)) == nil
+	return encoded != nil && c.converter().FromPayload(encoded, new(any)) == nil
 }

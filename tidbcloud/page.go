@@ -63,6 +63,6 @@ func (l listing[T]) pager() *runtime.Pager[T] {
 			}
 			return page, nil
 		},
-		Tracer: l.client.azure.Tracer(),
+		Tracer: l.client.azure.Load().Tracer(),
 	})
 }

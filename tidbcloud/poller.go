@@ -109,18 +109,18 @@ func (h *pollHandler[T]) UnmarshalJSON(token []byte) error {
 
 // newPoller returns a poller for the operation that began with resp.
 func newPoller[T any](c *Client, resp *http.Response, h *pollHandler[T]) (*runtime.Poller[T], error) {
-	return runtime.NewPoller(resp, c.azure.Pipeline(), &runtime.NewPollerOptions[T]{
+	return runtime.NewPoller(resp, c.azure.Load().Pipeline(), &runtime.NewPollerOptions[T]{
 		Handler: h,
-		Tracer:  c.azure.Tracer(),
+		Tracer:  c.azure.Load().Tracer(),
 	})
 }
 
 // resumePoller returns a poller that continues the operation of a token. Of what the handler
 // watches, only the kind is set.
 func resumePoller[T any](c *Client, token string, h *pollHandler[T]) (*runtime.Poller[T], error) {
-	poller, err := runtime.NewPollerFromResumeToken(token, c.azure.Pipeline(), &runtime.NewPollerFromResumeTokenOptions[T]{
+	poller, err := runtime.NewPollerFromResumeToken(token, c.azure.Load().Pipeline(), &runtime.NewPollerFromResumeTokenOptions[T]{
 		Handler: h,
-		Tracer:  c.azure.Tracer(),
+		Tracer:  c.azure.Load().Tracer(),
 	})
 	if err == nil && h.watched.ClusterID == "" {
 		// azcore does not pass a null token to UnmarshalJSON.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // FindInOtherGroups returns the registration that the caller may have meant, or the zero value. It searches the
@@ -35,10 +36,18 @@ func (e *Endpoint) FindInOtherGroups(ctx context.Context) model.Connection {
 func (s *Service) otherGroups() (others []model.NodeGroupID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, group := range s.groups {
-		if group.TidbNodeGroupID != s.Group.ID {
-			others = append(others, model.NodeGroupID{Cluster: s.Group.Cluster, ID: group.TidbNodeGroupID})
+	for _, id := range s.groupIDs {
+		if id != s.Group.ID {
+			others = append(others, model.NodeGroupID{Cluster: s.Group.Cluster, ID: id})
 		}
 	}
 	return others
+}
+
+// nodeGroupIDs returns what a service keeps of a cluster's node groups. A whole group lists all of its endpoints.
+func nodeGroupIDs(cluster tidbcloud.Cluster) (ids []string) {
+	for _, group := range cluster.TidbNodeSetting.TidbNodeGroups {
+		ids = append(ids, group.TidbNodeGroupID)
+	}
+	return ids
 }
