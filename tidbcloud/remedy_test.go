@@ -20,6 +20,8 @@ func TestRemedies(t *testing.T) {
 		{400, 5, "check that the IDs"},
 		{400, 6, "use the existing resource"},
 		{409, 6, "use the existing resource"},
+		{409, 6, "a deletion drops its connections"},
+		{409, 409, "a deletion drops its connections"},
 		{400, 7, "Organization Owner"},
 		{400, 8, "exceeded a quota"},
 		{400, 9, "wait until the resource is ACTIVE"},

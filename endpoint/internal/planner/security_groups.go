@@ -34,7 +34,7 @@ func policyWarning(subnet privatelink.Subnet) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the application security groups filter no traffic, because the network policies of subnet %s/%s do not apply security groups; "+
-		"set its privateEndpointNetworkPolicies to Enabled", subnet.ID.VirtualNetworkName, subnet.ID.Name)}
+		"set its privateEndpointNetworkPolicies to Enabled, which applies its security rules and routes to every private endpoint in the subnet", subnet.ID.VirtualNetworkName, subnet.ID.Name)}
 }
 
 // neighborhood is the first page of a list of private endpoints. Azure has no list of a group's members.
