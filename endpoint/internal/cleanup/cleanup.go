@@ -47,14 +47,15 @@ func Delete(ctx context.Context, c *runner.Client, findings []audit.Finding, opt
 		}
 
 		var ready []*target
-		hosts := audit.NewHostCheck(c.Client, findings)
+		var deleting []audit.Finding
 		for _, t := range targetsOf(findings, options.HostNamesUnused) {
 			if err := cmp.Or(c.RequireAzure("delete finding"), t.check()); err == nil && !options.DryRun {
-				ready = append(ready, t)
+				ready, deleting = append(ready, t), append(deleting, t.Finding)
 			} else if !report(t, t.result(effects.Endpoint{}, err)) {
 				return
 			}
 		}
+		hosts := audit.NewHostCheck(c.Client, findings, deleting)
 		for _, batch := range batches(ready) {
 			if !remove(ctx, c, batch, hosts, report) {
 				return

@@ -76,7 +76,7 @@ func TestAuditAndLastCheckAgreeOnHostNames(t *testing.T) {
 		"being accepted":               {takeAddress(simulator.EndpointStatePending), works},
 		"not accepted":                 {takeAddress(simulator.EndpointStateDiscovered), works},
 		"unreadable":                   {steps(takeAddress(simulator.EndpointStateActive), unreadable), works},
-		"unreadable, wrong address":    {steps(takeAddress(simulator.EndpointStateWrongAddress), unreadable), "could not be read"},
+		"unreadable, wrong address":    {steps(takeAddress(simulator.EndpointStateWrongAddress), unreadable), "could not be read without the Azure permissions Microsoft.Network/privateEndpoints/read"},
 		"dead endpoint":                {takeAddress(simulator.EndpointStateDisconnected), ""},
 		"another leftover":             {takeAddress(simulator.EndpointStateGone), ""},
 		"another vendor":               {ofAnotherVendor("theirs"), ""},
