@@ -41,6 +41,7 @@ func TestServerGone(t *testing.T) {
 	b.until(`document.querySelectorAll('.time tbody tr').length > 0`)
 	stop(server)
 	b.sees("Connection lost at ")
+	b.sees("Restart privatelinksim on the same port (-listen).")
 	b.looks(390, 844, "light")
 	b.until(`innerWidth === 390`)
 	var fits bool

@@ -114,6 +114,7 @@ func open(t *testing.T, address string) *tab {
 	if err := chromedp.Run(ctx); err != nil { // starts the browser, for as long as ctx lives
 		t.Fatalf("start %s: %v", path, err)
 	}
+	b.watchFrame()
 	b.run(network.Enable(), log.Enable(), emulation.SetDeviceMetricsOverride(1280, 900, 1, false), chromedp.Navigate(address))
 	t.Cleanup(func() { // before the browser ends
 		if t.Failed() {

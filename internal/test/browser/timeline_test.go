@@ -178,3 +178,28 @@ could not update apps (injected fault): 409`; got != want {
 	}
 	b.quiet()
 }
+
+func TestTimelineCountsOnlyRequestsThatTookEffect(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.agent = "curl/8.0"
+	send := func(method, body string) {
+		w.post("requests", `{"method":"`+method+`","path":"/subscriptions/`+w.sim.Account().SubscriptionID+`/resourceGroups/apps?api-version=2021-04-01","body":`+body+`}`)
+	}
+	send("PUT", `{}`) // rejected without a fault
+	for _, fault := range []simulator.Fault{{Status: 429}, {Kind: simulator.FaultKindResetBefore}, {Kind: simulator.FaultKindLoseReply}, {Kind: simulator.FaultKindTruncate}, {Kind: simulator.FaultKindGarble}} {
+		fault.Times = 2
+		w.must(w.sim.InjectFault(fault))
+		send("PUT", `{"location":"eastus2"}`)
+		send("GET", `null`)
+	}
+	b := open(t, w.page("#/timeline"))
+	b.sees("Proxy page")
+	b.sees("made changes")
+	var got string
+	b.eval(`[...document.querySelectorAll('.panel .todo b')].find(who => who.innerText === 'curl').nextSibling.innerText`, &got)
+	if got != "3 changes" {
+		t.Errorf("curl has %s, want the 3 writes whose responses were broken", got)
+	}
+	b.quiet()
+}
