@@ -95,6 +95,22 @@ func TestSelection(t *testing.T) {
 	}
 }
 
+// The file lists nothing in the resource group, so only the endpoint to delete shows that the fleet uses it.
+func TestOrphanBesideATargetIsNotOutsideTheFleet(t *testing.T) {
+	target := privatelink.PrivateEndpointID{SubscriptionID: "subscription", ResourceGroupName: "ours", Name: "pruned"}
+	owned := privatelink.PrivateEndpoint{ID: target, Tags: map[string]string{ownertag.Fleet: "shop", ownertag.Cluster: "1"}}
+	for group, want := range map[string]bool{"ours": false, "theirs": true} {
+		gone := privatelink.PrivateEndpointID{SubscriptionID: "subscription", ResourceGroupName: group, Name: "gone"}
+		plan := newSelection("shop", Scope{Cluster: "1"}).plan(survey{
+			found:    endpoints{inventory.Key(target): {PrivateEndpoint: owned}},
+			readings: []reading{{registration: registration{tidbcloud.PrivateEndpointConnection{ClusterID: "1"}, gone}, orphaned: true}},
+		})
+		if len(plan.Orphans) != 1 || plan.Orphans[0].Outside != want {
+			t.Errorf("%s: got the orphans %#v, want one with Outside %t", group, plan.Orphans, want)
+		}
+	}
+}
+
 var actionNames = strings.NewReplacer(endpoint.ActionDeleteEndpoint.String(), "DeleteEndpoint", endpoint.ActionUnregister.String(), "Unregister")
 
 func summarize(plan Plan) string {
