@@ -17,6 +17,9 @@ import (
 type Suggestion struct {
 	Purpose string // such as "To replace the endpoint"; "" if only machine-readable output has the command
 	Command string // "" if there is no suggestion
+	// Parts do the same as Command, but each fits on a shell's command line. If set, they replace it in text.
+	// JSON always has Command, because scripts expect one command to which they can append --yes.
+	Parts []string
 	// Short is Purpose without what the remedy has stated, for a screen that shows both. It may be "".
 	Short string
 	// Hint is printed if no command is. It is only for people, so other formats and --quiet omit it.
@@ -36,7 +39,7 @@ func (a *App) suggestionText(code int) string {
 		if a.OneScreen() {
 			s.Purpose = cmp.Or(s.Short, s.Purpose)
 		}
-		return fmt.Sprintf("%s, run:\n  %s\n", failure.Plain(s.Purpose), s.Command)
+		return fmt.Sprintf("%s, run:\n  %s\n", failure.Plain(s.Purpose), cmp.Or(strings.Join(s.Parts, "\n  "), s.Command))
 	}
 	return ""
 }

@@ -9,9 +9,21 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
+
+// connectResumeFlags returns the flags with which the next run continues a failed connect, and warns of those
+// that replace something lost.
+func connectResumeFlags(s *session.Session, spec endpoint.Spec, w locate.Properties, location []string, record *effects.Record) []string {
+	inferredSubnet := w.Subnet == "" && s.Defaults.Subnet == "" // from the existing endpoint
+	if inferredSubnet && record.Of(spec.ID()).SawDeletion {
+		// These flags are a complete location too, because an endpoint is always in its subnet's subscription.
+		location = warnOfLostSubnet(s, spec)
+	}
+	return slices.Concat(location, warnOfLostOwner(s, spec, record))
+}
 
 // missingOwnerTags returns the names of the ownership tags that the user has not passed.
 func missingOwnerTags(spec endpoint.Spec) []string {

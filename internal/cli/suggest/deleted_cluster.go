@@ -8,7 +8,6 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
-	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetrun"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
@@ -57,7 +56,7 @@ func (s Suggester) deletion(ctx context.Context, found endpoint.Listed) base.Sug
 	if !ofFormerCluster(found.Service, e) {
 		return base.Suggestion{}
 	}
-	return base.Suggestion{Purpose: "To delete the old endpoint", Command: s.audit(ctx, e.ID)}
+	return s.audit(ctx, "To delete the old endpoint", e.ID)
 }
 
 // AfterFleet returns the command that deletes the endpoints of deleted clusters that block a fleet's entries.
@@ -72,7 +71,7 @@ func (s Suggester) AfterFleet(ctx context.Context, entries []fleetrun.Item) base
 	if len(ids) == 0 {
 		return base.Suggestion{Hint: fleetHint(entries)}
 	}
-	return base.Suggestion{Purpose: "To delete the endpoints of the former cluster before you apply the file again", Command: s.audit(ctx, ids...)}
+	return s.audit(ctx, "To delete the endpoints of the former cluster before you apply the file again", ids...)
 }
 
 // ofFormerCluster reports whether an endpoint has a dead connection to another service of TiDB Cloud. Like an
@@ -86,9 +85,9 @@ func ofFormerCluster(service endpoint.ServiceSnapshot, e endpoint.EndpointSnapsh
 	return dead(e) && !target.Equal(current) && strings.EqualFold(target.SubscriptionID, current.SubscriptionID)
 }
 
-// audit returns the commands that delete dead endpoints, one per line, or "". It omits the endpoints that another
-// cluster lists, because the user has then probably selected the wrong cluster.
-func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpointID) string {
+// audit returns the command that deletes dead endpoints. It omits the endpoints that another cluster lists,
+// because the user has then probably selected the wrong cluster.
+func (s Suggester) audit(ctx context.Context, purpose string, ids ...privatelink.PrivateEndpointID) base.Suggestion {
 	connections, _ := s.session.Everywhere(ctx) // the audit makes its own checks
 	listed := map[string]bool{}
 	for _, c := range connections {
@@ -100,13 +99,14 @@ func (s Suggester) audit(ctx context.Context, ids ...privatelink.PrivateEndpoint
 			leftovers = append(leftovers, Leftover{ID: id})
 		}
 	}
+	suggestion := base.Suggestion{Purpose: purpose}
+	if len(leftovers) == 0 {
+		return suggestion
+	}
 	flags := []string{"--all-clusters", "--kind", string(endpoint.FindingKindDead)}
-	if len(leftovers) > 0 && s.app.Output == output.FormatJSON {
-		return s.cleanup(leftovers, flags) // scripts expect one command, to which they can append --yes
-	}
-	var commands []string
+	suggestion.Command = s.cleanup(leftovers, flags)
 	for command := range s.cleanups(leftovers, flags...) {
-		commands = append(commands, command)
+		suggestion.Parts = append(suggestion.Parts, command)
 	}
-	return strings.Join(commands, "\n  ")
+	return suggestion
 }
