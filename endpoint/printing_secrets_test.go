@@ -120,7 +120,8 @@ func TestReflectionReachesNoSecret(t *testing.T) {
 	}
 	for name, check := range map[string]func(markedClouds, context.Context){
 		"endpoint": markedClouds.checkResults, "caches": markedClouds.checkCaches, "fleetfile": markedClouds.checkFleetFile,
-		"privatelink": markedClouds.checkAzure, "tidbcloud": markedClouds.checkTiDBCloud, "sign-in": markedClouds.checkSignIn,
+		"broken responses": markedClouds.checkBrokenResponses,
+		"privatelink":      markedClouds.checkAzure, "tidbcloud": markedClouds.checkTiDBCloud, "sign-in": markedClouds.checkSignIn,
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { check(newMarkedClouds(t), t.Context()) })
@@ -186,10 +187,19 @@ func (c markedClouds) checkAzure(ctx context.Context) {
 	hidesPoller(c, deletion, err)
 	_, err = c.Azure.GetPrivateEndpoint(ctx, id, nil)
 	c.hidesError(err, privatelink.ErrNotFound)
-	for _, kind := range []simulator.FaultKind{simulator.FaultKindGarble, simulator.FaultKindTruncate, simulator.FaultKindLoseReply} {
-		c.hides(c.Azure, c.Simulator.InjectFault(simulator.Fault{Kind: kind, Times: -1}))
-		_, err = c.Azure.GetSubnet(ctx, c.Spec.SubnetID, nil)
+}
+
+// azcore replaces the body of a response only if it can read all of it.
+func (c markedClouds) checkBrokenResponses(ctx context.Context) {
+	c.hides(c.Client.Service(ctx, c.Spec.NodeGroup, nil)) // answers the Digest challenge
+	for _, kind := range []simulator.FaultKind{simulator.FaultKindTruncate, simulator.FaultKindGarble, simulator.FaultKindLoseReply} {
+		c.hides(c.Client, c.Simulator.InjectFault(simulator.Fault{Kind: kind, Times: -1}))
+		_, err := c.Azure.GetSubnet(ctx, c.Spec.SubnetID, nil)
 		c.hidesError(err, privatelink.ErrTemporary)
+		fleet := new(endpoint.Fleet)
+		c.hides(fleet, fleet.Set(c.Spec))
+		c.hides(c.Client.StepFleet(ctx, fleet, nil))
+		c.hides(fleet, nil)
 		c.Simulator.ClearFaults()
 	}
 }

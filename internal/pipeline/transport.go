@@ -10,6 +10,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/secret"
 )
 
 // headerSimulated is set on every simulator response, including errors. The real clouds never set it.
@@ -67,7 +68,7 @@ func (t transport) Do(req *http.Request) (resp *http.Response, err error) {
 			body.cut, body.limit = true, min(maxRefusal, t.maxReply)
 		}
 		body.left = body.limit
-		resp.Body = body
+		resp.Body = hiddenBody{secret.Hide(body)}
 	}
 	return resp, nil
 }
