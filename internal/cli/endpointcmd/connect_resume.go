@@ -14,8 +14,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
-// connectResumeFlags returns the flags with which the next run continues a failed connect, and warns of those
-// that replace something lost.
+// connectResumeFlags returns the flags with which the next run continues a failed connect. It prints a
+// warning if that run can no longer read the subnet or the ownership tags from the endpoint.
 func connectResumeFlags(s *session.Session, spec endpoint.Spec, w locate.Properties, location []string, record *effects.Record) []string {
 	inferredSubnet := w.Subnet == "" && s.Defaults.Subnet == "" // from the existing endpoint
 	if inferredSubnet && record.Of(spec.ID()).SawDeletion {

@@ -33,7 +33,7 @@ func (r *Run) PlanEntries(ctx context.Context) []Item {
 	unread := r.readOmitted(ctx, entries)
 	for i := range entries {
 		item := &entries[i]
-		item.Owner = r.members[i].Owner()
+		item.Owner, item.JoinedGroups = r.members[i].Owner(), r.members[i].Existing.ApplicationSecurityGroupIDs
 		if item.Err == nil {
 			item.Err = r.checkAdoption(i, unread[i])
 		}

@@ -156,7 +156,9 @@ type Item struct {
 	// Tags are the tags after a planned change, or those of an endpoint to delete.
 	Tags       map[string]string
 	TagChanges []TagChange
-	Err        error
+	// JoinedGroups are the application security groups that the endpoint is in before a plan.
+	JoinedGroups []string
+	Err          error
 
 	deletion bool
 	applied  Change // what Apply did to an entry, or "" if it did nothing
