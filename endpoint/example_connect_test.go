@@ -77,3 +77,44 @@ func ExampleClient_Disconnect() {
 	// 0 endpoints remain
 	// 0 endpoints remain
 }
+
+// Take the four steps separately.
+func ExampleClient_Service() {
+	ctx := context.Background()
+	clouds, err := endpointtest.New(&endpointtest.Options{Simulator: simulator.Options{Clock: simulator.Speed(5000)}})
+	if err != nil {
+		log.Fatal(err)
+	}
+	spec := endpoint.Spec{
+		NodeGroup:  endpoint.NodeGroupID{Cluster: clouds.Spec.NodeGroup.Cluster},
+		SubnetID:   clouds.Spec.SubnetID,
+		EndpointID: privatelink.PrivateEndpointID{Name: "orders"},
+	}
+
+	service, err := clouds.Client.Service(ctx, spec.NodeGroup, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if err := service.WaitUntilActive(ctx, nil); err != nil {
+		log.Fatal(err)
+	}
+	ep, err := service.CreateEndpoint(ctx, spec, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	report, err := ep.Verify(ctx, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("verified:", report.OK())
+	if err := ep.Accept(ctx, nil); err != nil {
+		log.Fatal(err)
+	}
+	if err := ep.WaitUntilActive(ctx, nil); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(ep.Status())
+	// Output:
+	// verified: true
+	// Active
+}

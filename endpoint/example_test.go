@@ -32,39 +32,6 @@ func exampleClient(options *endpoint.ClientOptions) (*endpoint.Client, endpoint.
 	return clouds.Client, clouds.Spec
 }
 
-// The four steps one by one.
-func ExampleClient_Service() {
-	ctx := context.Background()
-	client, spec := exampleClient(nil)
-
-	service, err := client.Service(ctx, spec.NodeGroup, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	if err := service.WaitUntilActive(ctx, nil); err != nil {
-		log.Fatal(err)
-	}
-	ep, err := service.CreateEndpoint(ctx, spec, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	report, err := ep.Verify(ctx, nil)
-	if err != nil {
-		log.Fatal(err)
-	}
-	fmt.Println("verified:", report.OK())
-	if err := ep.Accept(ctx, nil); err != nil {
-		log.Fatal(err)
-	}
-	if err := ep.WaitUntilActive(ctx, nil); err != nil {
-		log.Fatal(err)
-	}
-	fmt.Println(ep.Status())
-	// Output:
-	// verified: true
-	// Active
-}
-
 func ExampleEndpoint_Verify() {
 	ctx := context.Background()
 	client, spec := exampleClient(nil)

@@ -37,7 +37,7 @@ func TestErrorReplies(t *testing.T) {
 		{"detail's code", 409, `{"error":{"code":"RetryableErrorX","message":"m","details":[{"code":"Other"},{"code":"RetryableErrorDueToAnotherOperation"}]}}`, nil, "wait for the operation"},
 		{"what the details say", 429, `{"error":{"code":"RetryableError","message":"A retryable error occurred.","details":[{"code":"ReferencedResourceNotProvisioned","message":"The network is being\nchanged."}]}}`, privatelink.ErrRateLimited,
 			"429 RetryableError: A retryable error occurred. (ReferencedResourceNotProvisioned: The network is being changed.); wait for"},
-		{"failed subnet", 400, `{"error":{"code":"ReferencedResourceNotProvisioned","message":"The subnet is Failed."}}`, nil, "is Failed, ask its owner to update it"},
+		{"failed subnet", 400, `{"error":{"code":"ReferencedResourceNotProvisioned","message":"The subnet is Failed."}}`, nil, "Ask its owner to clear the state with an update"},
 		{"quota", 400, `{"error":{"code":"QuotaExceeded","message":"m"}}`, nil, "ask Azure support to raise the limit"},
 		{"limit of a network", 400, `{"error":{"code":"PrivateEndpointLimitForVnet","message":"m"}}`, nil, "High Scale Private Endpoints"},
 		{"limit of a length", 400, `{"error":{"code":"InvalidTagNameLimit","message":"m"}}`, nil, "InvalidTagNameLimit: m"},

@@ -14,7 +14,7 @@ func TestRemediesStateTheCostOfASharedChange(t *testing.T) {
 		"PrivateEndpointCannotBeCreatedInSubnetThatHasNetworkPoliciesEnabled": "turns off network security rules and route table policies for every private endpoint in the subnet, so restore the setting",
 
 		"PrivateEndpointLimitForVnet":      "resets the connections of all its private endpoints",
-		"ScopeLocked":                      "protects every resource in its scope",
+		"ScopeLocked":                      "none of the resources that the management lock protects still needs it",
 		"ReferencedResourceNotProvisioned": "provisions that resource again",
 		"SubnetIsFull":                     "do not cover the new addresses",
 		"TooManyTags":                      "tags that no fleet or policy needs",

@@ -32,7 +32,7 @@ func (c *Client) queryStateOf(ctx context.Context, key, runID string, decodeErr 
 			return nil, &endpoint.Error{
 				Op: opRecover, Resource: key, Err: errors.Join(decodeErr, err),
 				Found: fmt.Sprintf("cannot decode its history (%v), and no worker returned its state (%v)", decodeErr, err),
-				Remedy: "use the same release as the workers, and set ClientOptions.DataConverter to their data converter, with every codec and encryption key that the run has used. " +
+				Remedy: "use the same release as the workers, and set ClientOptions.DataConverter to a data converter with every codec and encryption key that the run has used. " +
 					"If an encryption key is lost, pass all specs to Set under a new fleet key",
 			}
 		}
