@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
@@ -102,10 +103,13 @@ const maxDetailed = 3
 
 // hostUse returns why a registration is spared.
 func (r deletionReport) hostUse(result endpoint.DeleteFindingsResult) string {
-	if len(r.results) > maxDetailed {
-		return "the host name may still work"
+	switch {
+	case len(r.results) <= maxDetailed:
+		return "its host name " + result.Finding.Connection.Host + " " + result.HostNameUse
+	case strings.Contains(result.HostNameUse, "Microsoft.Network/networkInterfaces/read"):
+		return "the host name " + result.HostNameUse // it names a missing permission, and is the same for all that it affects
 	}
-	return "its host name " + result.Finding.Connection.Host + " " + result.HostNameUse
+	return "the host name may still work"
 }
 
 func (r deletionReport) document() *output.Document {
