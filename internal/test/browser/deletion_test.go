@@ -126,3 +126,14 @@ func TestRecreationKeepsSettings(t *testing.T) {
 		b.quiet()
 	})
 }
+
+func TestDeletionWarnsOfClientsBehindAWrongAddress(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateWrongAddress, "web")
+	b := open(t, w.page("#/endpoints/web"))
+	b.click("Delete…")
+	b.sees("Clients may still reach web by IP address or through a custom DNS record.")
+	b.lacks("no database clients are affected")
+	b.quiet()
+}
