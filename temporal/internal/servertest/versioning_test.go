@@ -24,16 +24,17 @@ func TestWorkerVersioning(t *testing.T) {
 	for _, release := range []string{"1", "2", "1"} {
 		next := w.work("-deployment", "fleets", "-build-id", release)
 		w.makeCurrent(ctx, release)
-		if err := w.fleets.LookNow(ctx, key); err != nil {
-			t.Fatal(err)
-		}
-		steps = w.until(ctx, func(s temporal.Status) bool { return ready(3)(s) && s.Steps > steps }).Steps
-		described, err := w.temporal.DescribeWorkflow(ctx, temporal.WorkflowID(key), "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if version := described.RawResponse.GetWorkflowExecutionInfo().GetVersioningInfo().GetDeploymentVersion(); version.GetBuildId() != release {
-			t.Errorf("the workflow is with version %v, want %s", version, release)
+		// The server passes the current version to its task queues asynchronously, so the old worker can get a step.
+		for version := ""; version != release; {
+			if err := w.fleets.LookNow(ctx, key); err != nil {
+				t.Fatalf("the workflow is with version %q, want %s: %v", version, release, err)
+			}
+			steps = w.until(ctx, func(s temporal.Status) bool { return ready(3)(s) && s.Steps > steps }).Steps
+			described, err := w.temporal.DescribeWorkflow(ctx, temporal.WorkflowID(key), "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			version = described.RawResponse.GetWorkflowExecutionInfo().GetVersioningInfo().GetDeploymentVersion().GetBuildId()
 		}
 		w.kill(old)
 		old = next
