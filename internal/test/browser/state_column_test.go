@@ -17,7 +17,7 @@ func TestStateColumn(t *testing.T) {
 		w.create(name, w.sim.Snapshot().Clusters[0].NodeGroups[0].ServiceID)
 		b.load(w.page("#/endpoints"))
 		b.sees(name)
-		b.sees("Deleted in Azure")
+		b.until(`[...document.querySelectorAll('td.state')].some(cell => cell.innerText.includes('Deleted in Azure'))`)
 		for _, width := range []int64{320, 390, 899, 900, 1024, 1239, 1240, 1280, 1366, 1400, 1440, 1920} {
 			b.looks(width, 900, "light")
 			b.until(fmt.Sprint("innerWidth === ", width))

@@ -103,7 +103,7 @@ func TestEncodedFailures(t *testing.T) {
 	w := newWorld(t, quick())
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	data := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), converter.NewZlibCodec(converter.ZlibCodecOptions{AlwaysEncode: true}))
+	data := compressing()
 	encoding := sdk.NewDefaultFailureConverter(sdk.DefaultFailureConverterOptions{DataConverter: data, EncodeCommonAttributes: true})
 	connect := func(failures converter.FailureConverter) client.Client {
 		connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: data, FailureConverter: failures})

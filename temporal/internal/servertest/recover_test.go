@@ -15,7 +15,6 @@ import (
 	taskqueuepb "go.temporal.io/api/taskqueue/v1"
 	"go.temporal.io/api/workflowservice/v1"
 	"go.temporal.io/sdk/client"
-	"go.temporal.io/sdk/converter"
 	"go.temporal.io/sdk/worker"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -174,7 +173,7 @@ func TestRecoverWithACodec(t *testing.T) {
 	w := newWorld(t, quick())
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	codec := converter.NewCodecDataConverter(converter.GetDefaultDataConverter(), converter.NewZlibCodec(converter.ZlibCodecOptions{AlwaysEncode: true}))
+	codec := compressing()
 	connection, err := client.NewLazyClient(client.Options{HostPort: w.server.address, Logger: quiet{}, DataConverter: codec})
 	w.must(err)
 	t.Cleanup(connection.Close)
