@@ -107,7 +107,7 @@ func (r deletionReport) hostUse(result endpoint.DeleteFindingsResult) string {
 	case len(r.results) <= maxDetailed:
 		return "its host name " + result.Finding.Connection.Host + " " + result.HostNameUse
 	case strings.Contains(result.HostNameUse, "Microsoft.Network/networkInterfaces/read"):
-		return "the host name " + result.HostNameUse // it names a missing permission, and is the same for all that it affects
+		return "the host name " + result.HostNameUse // the affected registrations share this text, so they still get one warning
 	}
 	return "the host name may still work"
 }

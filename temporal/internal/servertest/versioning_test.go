@@ -24,7 +24,7 @@ func TestWorkerVersioning(t *testing.T) {
 	for _, release := range []string{"1", "2", "1"} {
 		next := w.work("-deployment", "fleets", "-build-id", release)
 		w.makeCurrent(ctx, release)
-		// The server passes the current version to its task queues asynchronously, so the old worker can get a step.
+		// On a busy machine, the old worker can still get a step after the new version has become current.
 		for version := ""; version != release; {
 			if err := w.fleets.LookNow(ctx, key); err != nil {
 				t.Fatalf("the workflow is with version %q, want %s: %v", version, release, err)
