@@ -130,7 +130,7 @@ func TestGatewayOutputIsNotRead(t *testing.T) {
 		n += m
 	}
 	env := map[string]string{}
-	for _, m := range regexp.MustCompile(`(?m)^export ([A-Z_]+)='(.*)'$`).FindAllStringSubmatch(string(text[:n]), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^export (\w+)='(.*)'$`).FindAllStringSubmatch(string(text[:n]), -1) {
 		env[m[1]] = m[2]
 	}
 	d := doorOf(t, env)
