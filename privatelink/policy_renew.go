@@ -54,7 +54,7 @@ func (c *renewableCredential) GetToken(ctx context.Context, options policy.Token
 		}
 	}
 	token, err := c.try(ctx, options)
-	err = hideTokenRequest(err)
+	err = hideSecrets(err)
 	if err != nil && ctx.Err() == nil {
 		failed := newSignInError(c.inner, err)
 		if options.Claims != "" && (!failed.temporary || failed.uncertain) { // azcore forwards the claims challenge from Azure's response
