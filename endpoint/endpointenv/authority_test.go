@@ -12,6 +12,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/cloud"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
@@ -98,6 +99,33 @@ func TestEachURLVariableHasItsOwnDefault(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// This test follows the comment of Config.ClientOptions.
+func TestOwnCredentialWithACustomAuthority(t *testing.T) {
+	n := newNetwork(t, "h2")
+	config, err := endpointenv.Load(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := config.ClientOptions.Cloud.ActiveDirectoryAuthorityHost; got != "" {
+		t.Errorf("the options contain the authority %q, want none", got)
+	}
+	options := config.ClientOptions
+	options.Cloud.ActiveDirectoryAuthorityHost = os.Getenv("AZURE_AUTHORITY_HOST")
+	account := n.Simulator.Account()
+	config.AzureCredential, err = azidentity.NewClientSecretCredential(account.TenantID, account.ClientID, string(account.ClientSecret),
+		&azidentity.ClientSecretCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := config.NewClient(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.Azure().GetSubnet(t.Context(), n.Spec.SubnetID, nil); err != nil {
+		t.Error(err)
 	}
 }
 
