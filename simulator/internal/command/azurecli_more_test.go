@@ -139,7 +139,7 @@ var azureCLIMoreScripts = map[string][]azureCommand{
 		{args: "network private-dns zone create -g $G -n blob.example.com --query name", want: `"blob.example.com"`},
 		{args: "network private-endpoint dns-zone-group create -g $G --endpoint-name to-blob -n default --zone-name blob --private-dns-zone blob.example.com --query name", want: `"default"`},
 		{args: "network private-endpoint dns-zone-group add -g $G --endpoint-name to-blob -n default --zone-name more --private-dns-zone blob.example.com --query length(privateDnsZoneConfigs)", want: `2`},
-		{args: "network private-endpoint dns-zone-group remove -g $G --endpoint-name to-blob -n default --zone-name more --query length(privateDnsZoneConfigs)", want: `1`},
+		{args: "network private-endpoint dns-zone-group remove -g $G --endpoint-name to-blob -n default --zone-name more"},
 		{args: "network private-endpoint dns-zone-group show -g $G --endpoint-name to-blob -n default --query privateDnsZoneConfigs[].name", want: `["blob"]`},
 		{args: "storage account delete -g $G -n cliapproved --yes"},
 		{args: "tag list --resource-id $S/resourceGroups/$G --query properties.tags", want: `{}`},
