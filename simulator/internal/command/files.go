@@ -58,6 +58,14 @@ func (f *files) writeAuthority(a *simulator.Authority, path string) (err error) 
 	return nil
 }
 
+// shareAuthority adds the read permissions of the -env file to the CA certificate, regardless of the umask.
+// Users who load the variables need the certificate too.
+func (f *files) shareAuthority(envMode os.FileMode) {
+	if info, err := os.Stat(f.authority); err == nil && info.Mode().IsRegular() {
+		_ = os.Chmod(f.authority, info.Mode()|envMode&0o044) // fails if another user owns the file
+	}
+}
+
 // writeDatabase writes what a database server of the user's own needs to pass for
 // that of the cluster, and its clients to believe it.
 func (f *files) writeDatabase(w *world) error {
