@@ -17,7 +17,7 @@ import (
 // If a subscription has not registered Microsoft.Network, azcore registers the provider and sends the
 // request again. This file keeps the cause in the error when that does not help.
 
-const remedyRegister = "ask an Owner or Contributor of the subscription to run 'az provider register --namespace Microsoft.Network', then try again in a few minutes"
+const remedyRegister = "ask an Owner or Contributor of the subscription to run 'az provider register --namespace Microsoft.Network --subscription SUBSCRIPTION_ID', then try again in a few minutes"
 
 // registrationAttempts is how many times azcore sends the request. It then returns an error that
 // contains no response.
