@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -85,4 +87,21 @@ func TestCleanupIsNotBlockedByItsOwnDeletions(t *testing.T) {
 			})
 		}
 	}
+}
+
+// An endpoint without an IP address is excused only if the cleanup deletes it. A skipped endpoint remains, and
+// may have the host name's IP address.
+func TestSkippedEndpointWithoutAnAddressKeepsTheRegistration(t *testing.T) {
+	run(t, "alias", orphaned, func(t *testing.T, w *fixture.Clouds) {
+		orphan := orphanOf(t, w)[0]
+		w.Spec.EndpointID.Name = "next"
+		w.CreateByAlias(t) // it takes the freed address
+		time.Sleep(time.Hour)
+		all := audit(t, w)
+		next := all[slices.IndexFunc(all, func(f endpoint.Finding) bool { return f.Kind == endpoint.FindingKindNotRegistered })]
+		next.Connection = endpoint.Connection{} // without it, nothing shows that the alias is TiDB Cloud's
+
+		w.UseTransport(t, fixture.Rewrite(fixture.AzureHost, `"`+freedAddress+`"`, `""`)(w.Sim), w.Sim.Account().APIKey, policy.RetryOptions{})
+		mustSkip(t, w, []endpoint.Finding{orphan, next}, "may point to the private endpoint next, whose IP address could not be read")
+	})
 }
