@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
@@ -26,6 +27,9 @@ func main() {
 }
 
 func run(ctx context.Context, clusterID, subnetID string, options *endpoint.ClientOptions) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Hour) // long enough for a cluster that is still being created
+	defer cancel()
+
 	client, err := endpointenv.NewClient(options) // reads the same variables as the CLI
 	if err != nil {
 		return err

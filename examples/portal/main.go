@@ -75,6 +75,8 @@ func configure(ctx context.Context, cluster, subnet string, simulated bool) (*po
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	found, err := client.FindCluster(ctx, cluster, nil)
 	if err != nil {
 		return nil, fmt.Errorf("-cluster: %w", err)

@@ -14,6 +14,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
+// readTimeout limits a call that only reads. It leaves time to wait for TiDB Cloud's rate limit.
+const readTimeout = 2 * time.Minute
+
 // portal connects endpoints in one subnet to one cluster.
 type portal struct {
 	client    *endpoint.Client
@@ -137,7 +140,9 @@ type row struct {
 }
 
 func (p *portal) list(w http.ResponseWriter, r *http.Request) {
-	all, err := p.client.List(r.Context(), &endpoint.ListOptions{ClusterIDs: []string{p.clusterID}})
+	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
+	defer cancel()
+	all, err := p.client.List(ctx, &endpoint.ListOptions{ClusterIDs: []string{p.clusterID}})
 	if err != nil && len(all) == 0 {
 		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
