@@ -37,7 +37,7 @@ func nameList(specs []endpoint.Spec) failure.Advice {
 
 const (
 	stillRegistered = ": still registered in TiDB Cloud, but the private endpoint may be gone, and without its tags the fleet cannot delete the registration"
-	awaitAzure      = "; wait a minute for Azure to finish deleting" // until then, an audit has no finding
+	awaitAzure      = "; wait until Azure has finished deleting" // until then, an audit has no finding
 )
 
 // orphanWarning returns the warning about the registrations that the plan has found. They may be anybody's, so
