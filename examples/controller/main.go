@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointenv"
@@ -35,7 +36,7 @@ func run(checkInterval time.Duration, probeAddress string) error {
 	if err != nil {
 		return err
 	}
-	config, err := ctrl.GetConfig()
+	kubeconfig, err := ctrl.GetConfig()
 	if err != nil {
 		return err
 	}
@@ -44,7 +45,7 @@ func run(checkInterval time.Duration, probeAddress string) error {
 		return err
 	}
 	options.HealthProbeBindAddress = probeAddress
-	manager, err := ctrl.NewManager(config, options)
+	manager, err := ctrl.NewManager(kubeconfig, options)
 	if err != nil {
 		return err
 	}
@@ -63,6 +64,8 @@ func managerOptions() (ctrl.Options, error) {
 	return ctrl.Options{
 		Scheme:  scheme,
 		Metrics: server.Options{BindAddress: "0"},
+		// A step waits for no cloud operation, but its requests and its sign-in can hang.
+		Controller: config.Controller{ReconciliationTimeout: 10 * time.Minute},
 		// A cached object can have an outdated status.state, and a cache of Secrets would contain
 		// every Secret of the Kubernetes cluster.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&PrivateEndpoint{}, &corev1.Secret{}}}},

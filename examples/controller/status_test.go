@@ -143,3 +143,32 @@ func TestForeignStatusWithoutEndpointIDIsLoggedWithTheID(t *testing.T) {
 		}
 	})
 }
+
+// hangingEndpoints returns when the step's context ends.
+type hangingEndpoints struct{ endpointClient }
+
+func (h hangingEndpoints) Reconcile(ctx context.Context, spec endpoint.Spec, options *endpoint.ReconcileOptions) (endpoint.Reconciliation, error) {
+	<-ctx.Done()
+	return h.endpointClient.Reconcile(ctx, spec, options)
+}
+
+// A step that times out has not shown that the endpoint is broken.
+func TestTimedOutStepLeavesReadinessUnknown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		o.connected(object)
+		options, err := managerOptions()
+		check(t, err)
+		ctx, cancel := context.WithTimeout(t.Context(), options.Controller.ReconciliationTimeout)
+		defer cancel()
+
+		o.endpoints = hangingEndpoints{o.clouds.Client}
+		start := time.Now()
+		o.connect(ctx, object)
+		ready := meta.FindStatusCondition(object.Status.Conditions, conditionReady)
+		if took := time.Since(start); ready.Status != "Unknown" || took != 10*time.Minute {
+			t.Errorf("got %+v after %v, want Unknown after 10 minutes", ready, took)
+		}
+	})
+}
