@@ -139,7 +139,7 @@ func (n *network) client(t *testing.T, base *http.Transport) *endpoint.Client {
 	http.DefaultTransport = base
 	client, err := endpointenv.NewClient(&endpoint.ClientOptions{
 		ClientOptions: azcore.ClientOptions{Retry: policy.RetryOptions{RetryDelay: time.Microsecond}},
-		PollFrequency: time.Millisecond, ConfirmAfter: 100 * time.Millisecond,
+		PollFrequency: time.Millisecond,
 	})
 	if err != nil {
 		t.Fatal(err)
