@@ -43,3 +43,17 @@ func TestInstructionsKeepIndentedLines(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestShorteningLeavesURLsWhole(t *testing.T) {
+	t.Parallel()
+	for _, host := range []string{"management.azure.com", "127.0.0.1:8443", "[::1]:8443"} {
+		request := `Get "https://` + host + ordersID + `": EOF`
+		text, want := ordersID+" ("+ordersID+"): "+request, "orders (orders): "+request
+		if got := Shortened(text); got != want {
+			t.Errorf("got the text %q, want %q", got, want)
+		}
+		if got := new(Document).Tabulate([][]string{{"FOUND"}, {text}}).Rows[1][0]; got != want {
+			t.Errorf("got the cell %q, want %q", got, want)
+		}
+	}
+}
