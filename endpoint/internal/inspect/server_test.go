@@ -79,6 +79,7 @@ func TestInspectServer(t *testing.T) {
 		"blocked":              {server: says("\x0a\x00\x00\x00\xff\x69\x04blocked"), found: `error 1129: "blocked"`, remedy: "check whether another server"},
 		"SSH":                  {server: says("SSH-2.0-OpenSSH_9.2\r\n"), found: `responds with "SSH-2.0-OpenSSH_9.2\r\n"`, remedy: "check whether another server"},
 		"a cut greeting":       {server: says(greeting[:4] + "\x0a"), found: "sends no MySQL greeting", remedy: "overloaded"},
+		"an empty packet":      {server: says("\x00\x00\x00\x00\x0a"), found: "not a MySQL greeting", remedy: "check whether another server"},
 		"an empty greeting":    {server: says("\x01\x00\x00\x00\x0a"), found: "not a MySQL greeting", remedy: "check whether another server"},
 		"silence":              {server: says(), found: "sends no MySQL greeting", remedy: "overloaded"},
 		"closed at once":       {server: hangsUp, found: "closes them without a greeting", remedy: "restarting"},
