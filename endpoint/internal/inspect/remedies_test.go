@@ -96,7 +96,7 @@ func brokenSituations() map[string]broken {
 		"cluster deleted, nothing there": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { deleteCluster(t, w, true) },
 			one(endpoint.CheckNameCluster, "does not exist or is not visible", "no action is needed", nil), true},
 		"wrong cluster": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { w.Connect(t); w.Spec.NodeGroup.Cluster = "1" },
-			one(endpoint.CheckNameCluster, "cluster 1 does not exist", "specify a cluster in Spec.NodeGroup that belongs", func(t *testing.T, w *fixture.Site) { w.Spec.NodeGroup.Cluster = w.Cluster.ClusterID }), false},
+			one(endpoint.CheckNameCluster, "Dedicated cluster 1 does not exist", "specify a cluster in Spec.NodeGroup that belongs", func(t *testing.T, w *fixture.Site) { w.Spec.NodeGroup.Cluster = w.Cluster.ClusterID }), false},
 		"cluster paused": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			w.Connect(t)
 			w.ClusterState, w.Machine.DialErr, w.Machine.LookupErr = "PAUSED", unreachable, unreachable

@@ -98,7 +98,7 @@ func matchesWithoutCluster(a address, c candidates) (ids []string, err error) {
 	notFound := &endpoint.Error{Op: "find endpoint " + id.Name, Err: endpoint.ErrNotFound}
 	switch denied := errors.Is(c.found.azureErr, endpoint.ErrPermission); {
 	case denied, id.SubscriptionID == "":
-		notFound.Found = fmt.Sprintf("TiDB Cloud did not find cluster %s or its node group, and Azure was not searched", group.Cluster)
+		notFound.Found = fmt.Sprintf("TiDB Cloud Dedicated did not find cluster %s or its node group, and Azure was not searched", group.Cluster)
 		if denied {
 			notFound.Found += " because your credential cannot list the subscription's private endpoints"
 		}
