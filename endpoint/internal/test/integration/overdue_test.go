@@ -209,6 +209,9 @@ func (w *waitTest) stepFleet(ctx context.Context, reload bool) (last string) {
 		}
 		time.Sleep(max(time.Until(step.Next), time.Minute))
 		member := fleet.Members()[0]
+		if member.Action == endpoint.ActionNone {
+			w.t.Fatalf("the member has stopped waiting: %+v", member)
+		}
 		if overdueAdvice.MatchString(last) && !overdueAdvice.MatchString(member.Message) {
 			w.t.Errorf("the member has lost its advice: %+v", member)
 		}
