@@ -2,9 +2,11 @@ package prune_test
 
 import (
 	"errors"
+	"net/http"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
@@ -201,6 +203,31 @@ func TestPlanListsASubscriptionOnce(t *testing.T) {
 		f.plan(prune.Scope{Listed: []endpoint.Spec{f.Spec, other}})
 		if n := f.requests("GET", "privateEndpoints"); n != 1 {
 			f.Errorf("got %d lists, want 1", n)
+		}
+	})
+}
+
+// Only one window of deletions may be half done, even if the registrations have no IP addresses.
+func TestOutageOrphansOneWindowOfRegistrationsWithoutAddress(t *testing.T) {
+	test(t, func(f fixture) {
+		const window, total = 50, 60
+		for i := range total {
+			spec := f.spec("old-" + strconv.Itoa(i))
+			f.addTagged(spec, simulator.EndpointStateDiscovered, "shop", f.Spec.NodeGroup.Cluster)
+			acceptedWithoutAddress(f, &spec, nil)
+		}
+		f.Simulator.Advance(time.Hour)
+		targets := f.plan(f.onlyKept()).Targets
+		f.check(f.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Status: http.StatusServiceUnavailable, Times: -1}))
+		leftovers := 0
+		for _, err := range f.fleet.Delete(f.Context(), targets, nil) {
+			if errors.As(err, new(*prune.LeftoverError)) {
+				leftovers++
+			}
+		}
+		now := f.Simulator.Snapshot()
+		if orphans := len(now.Connections) - len(now.PrivateEndpoints); orphans != window || leftovers != window {
+			f.Errorf("got %d orphans, of which %d were reported, want %d", orphans, leftovers, window)
 		}
 	})
 }
