@@ -2,6 +2,7 @@ package browser
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -77,5 +78,37 @@ func TestDeletionWarnsOfAHostNameThatStillWorks(t *testing.T) {
 	w.must(w.sim.RejectConnection(w.endpointID("east"), "no"))
 	b.sees("so no database clients are affected.")
 	b.lacks(warning)
+	b.quiet()
+}
+
+// Neither endpoint is registered with an IP address, and only east has a custom DNS record.
+func TestRegistrationsWithoutAddressShareNoAddress(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	for _, name := range []string{"east", "west"} {
+		w.create(name, w.cluster.ServiceID)
+		w.settle()
+		w.accept(name, w.cluster, "")
+		w.settle()
+	}
+	const version = "?api-version=2024-06-01"
+	record, domain, _ := strings.Cut(w.snapshot().Connections[0].Host, ".")
+	network, _, _ := strings.Cut(w.subnet, "/subnets/")
+	zone := strings.Replace(w.endpointID("east"), "privateEndpoints/east", "privateDnsZones/"+domain, 1)
+	w.send("PUT", zone+version, `{"location":"global"}`)
+	w.settle()
+	w.send("PUT", zone+"/virtualNetworkLinks/link"+version, fmt.Sprintf(`{"location":"global","properties":{"registrationEnabled":false,"virtualNetwork":{"id":%q}}}`, network))
+	w.send("PUT", zone+"/A/"+record+version, fmt.Sprintf(`{"properties":{"ttl":60,"aRecords":[{"ipv4Address":%q}]}}`, w.address("east")))
+	w.settle()
+
+	b := open(t, w.page(""))
+	b.verdict("1 of 2 endpoints works")
+	b.load(w.page("#/endpoints/west"))
+	b.sees("TiDB Cloud has no DNS record for the host name.")
+
+	w.deletes("west")
+	w.settle()
+	b.sees("Remove from TiDB Cloud")
+	b.lacks("resolves to the IP address of a working endpoint")
 	b.quiet()
 }
