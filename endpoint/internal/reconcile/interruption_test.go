@@ -41,18 +41,27 @@ func interruptible(t *testing.T) (*endpointtest.Clouds, *interrupter) {
 	return fixture.ForTest(t, options), requests
 }
 
+type reconcileFunc func(context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
+
+// optionsAfter makes n calls, and returns the options for the next call.
+func optionsAfter(t *testing.T, n int, call reconcileFunc, spec endpoint.Spec) *endpoint.ReconcileOptions {
+	options := new(endpoint.ReconcileOptions)
+	for range n {
+		result, err := call(t.Context(), spec, options)
+		fixture.Check(t, err)
+		options.State = result.State
+		time.Sleep(result.After)
+	}
+	return options
+}
+
 func TestDeadlineNamesOnlyTheCloudThatHangs(t *testing.T) {
 	t.Parallel()
 	for _, cloud := range []string{"azure", "tidbcloud"} {
 		for name, earlierCalls := range map[string]int{"first call": 0, "later call": 1} {
 			synctest.Test(t, func(t *testing.T) {
 				clouds, requests := interruptible(t)
-				options := new(endpoint.ReconcileOptions)
-				for range earlierCalls {
-					result, err := clouds.Client.Reconcile(t.Context(), clouds.Spec, options)
-					fixture.Check(t, err)
-					options.State = result.State
-				}
+				options := optionsAfter(t, earlierCalls, clouds.Client.Reconcile, clouds.Spec)
 				fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Cloud: cloud, Kind: simulator.FaultKindResetBefore, Delay: -1, Times: -1}))
 				ctx, cancel := context.WithTimeoutCause(t.Context(), 30*time.Second, errors.New("reconciliation timeout"))
 				defer cancel()
@@ -68,34 +77,47 @@ func TestDeadlineNamesOnlyTheCloudThatHangs(t *testing.T) {
 	}
 }
 
-// The context ends just after a response that more reads would have to confirm.
-func TestInterruptedCallReportsNoUnconfirmedResponse(t *testing.T) {
+// The context ends just after a 404, which more reads would have to confirm.
+func TestInterruptedCallReportsNoUnconfirmed404(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		removes bool
-		fault   simulator.Fault
-		late    int // follow-up requests that belong to the interrupted read
+		cloud        string
+		earlierCalls int
+		late         int // TiDB Cloud's client follows a 404 with a second request, as part of the same read
 	}{
-		"missing cluster":  {fault: simulator.Fault{Cloud: "tidbcloud", Status: http.StatusNotFound}, late: 1},
-		"missing endpoint": {fault: simulator.Fault{Cloud: "azure", Status: http.StatusNotFound, Code: "ResourceNotFound"}},
-		"denied removal":   {removes: true, fault: simulator.Fault{Cloud: "azure", Status: http.StatusForbidden}, late: 1},
+		"cluster, first call": {cloud: "tidbcloud", late: 1},
+		"cluster, later call": {cloud: "tidbcloud", earlierCalls: 1, late: 1},
+		"private endpoint":    {cloud: "azure", earlierCalls: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			clouds, requests := interruptible(t)
-			call := clouds.Client.Reconcile
-			if test.removes {
-				call = clouds.Client.ReconcileDisconnect
-			}
-			first, err := call(t.Context(), clouds.Spec, &endpoint.ReconcileOptions{})
-			fixture.Check(t, err)
-			fixture.Check(t, clouds.Simulator.InjectFault(test.fault))
+			options := optionsAfter(t, test.earlierCalls, clouds.Client.Reconcile, clouds.Spec)
+			fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Cloud: test.cloud, Status: http.StatusNotFound}))
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			requests.afterRejection = cancel
-			_, err = call(ctx, clouds.Spec, &endpoint.ReconcileOptions{State: first.State})
-			if endpoint.CodeOf(err) != endpoint.CodeCanceled || errors.Is(err, endpoint.ErrNotFound) || requests.late != test.late {
-				t.Errorf("%s: got %v and %d late requests, want only the cancellation", name, err, requests.late)
+			_, err := clouds.Client.Reconcile(ctx, clouds.Spec, options)
+			want := "check endpoint " + clouds.Spec.ID().String() + ": context canceled"
+			if endpoint.CodeOf(err) != endpoint.CodeCanceled || err.Error() != want || requests.late != test.late {
+				t.Errorf("%s: got %v and %d late requests, want %s and %d", name, err, requests.late, want, test.late)
 			}
 		})
 	}
+}
+
+// A removal that may not poll its registration would otherwise read both clouds again.
+func TestInterruptedRemovalDoesNotReadAgainAfterADenial(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		clouds, requests := interruptible(t)
+		options := optionsAfter(t, 2, clouds.Client.ReconcileDisconnect, clouds.Spec)
+		fixture.Check(t, clouds.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Status: http.StatusForbidden}))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		requests.afterRejection = cancel
+		_, err := clouds.Client.ReconcileDisconnect(ctx, clouds.Spec, options)
+		if endpoint.CodeOf(err) != endpoint.CodeCanceled || requests.late != 1 {
+			t.Errorf("got %v and %d late requests, want a cancellation and only the denial's follow-up request", err, requests.late)
+		}
+	})
 }
