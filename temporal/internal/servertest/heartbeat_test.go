@@ -46,7 +46,9 @@ func (p *partition) CheckCallAllowed(_ context.Context, method string, _, _ any)
 // A worker whose heartbeats are lost stops its step and begins no other, until its connection is restored.
 func TestWorkerStopsWhileHeartbeatsAreLost(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, quick())
+	config := quick()
+	config.HeartbeatTimeout = 5 * time.Second // with a shorter timeout, two attempts can overlap
+	w := newWorld(t, config)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	network := &partition{sim: w.sim, gaveUp: make(chan error, 1)}
