@@ -144,15 +144,19 @@ func TestClientSetupWithTLS(t *testing.T) {
 	t.Parallel()
 	b := open(t, serve(t, "-http=false")+"/_sim/#/connect")
 	b.sees("PowerShell cannot read")
+	b.sees("Set NODE_EXTRA_CA_CERTS to $SSL_CERT_FILE")
 	copied := b.clipboard()
 	for client, want := range map[string]string{
 		"Azure CLI":  "export AZURE_CONFIG_DIR=$PWD/azure REQUESTS_CA_BUNDLE=$SSL_CERT_FILE\n",
-		"JavaScript": "// NODE_EXTRA_CA_CERTS=$SSL_CERT_FILE\n",
+		"JavaScript": "const options = {",
+		"Go SDK":     "options := azcore.ClientOptions{",
+		"Terraform":  "terraform init\n",
 		"curl":       `curl --cacert "$SSL_CERT_FILE" --ssl-no-revoke --digest -u`,
 		"mysql":      `curl --cacert "$SSL_CERT_FILE" --ssl-no-revoke "$PRIVATELINKSIM_URL/`,
 	} {
 		b.click("Copy the setup for " + client)
 		b.until(copied + `?.startsWith(` + quoted(want) + `)`)
+		b.wantNoComment(copied)
 	}
 	b.quiet()
 }

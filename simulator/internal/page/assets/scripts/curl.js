@@ -28,7 +28,6 @@ export function curl(e) {
   }
   const body = e.Exchange.RequestBody;
   if (body) parts.push('--data-raw ' + quote(body));
-  if (e.Exchange.RequestSize > 64 << 10) lines.push('# The body is truncated because the journal stores only the first 64 KiB.');
   const path = encodeURI(e.Path).replace(/[#?]/g, encodeURIComponent);
   parts.push(quote(location.origin + path + (e.Query ? '?' + e.Query : '')));
   return [...lines, parts.join(' ')].join('\n');
