@@ -58,8 +58,14 @@ func (w testbed) reconciled(spec endpoint.Spec, state string) string {
 // finalized calls ReconcileDisconnect until it is done or fails.
 func (w testbed) finalized(spec endpoint.Spec, state string) (endpoint.Reconciliation, error) {
 	w.t.Helper()
+	return w.finalizedBy(func() *endpoint.Client { return w.process() }, spec, state)
+}
+
+// finalizedBy is like finalized, with a function that returns the client for each call.
+func (w testbed) finalizedBy(client func() *endpoint.Client, spec endpoint.Spec, state string) (endpoint.Reconciliation, error) {
+	w.t.Helper()
 	for range 500 {
-		result, err := w.process().ReconcileDisconnect(w.t.Context(), spec, &endpoint.ReconcileOptions{State: state})
+		result, err := client().ReconcileDisconnect(w.t.Context(), spec, &endpoint.ReconcileOptions{State: state})
 		if state = result.State; err != nil || result.Action == endpoint.ActionNone {
 			return result, err
 		}
