@@ -133,6 +133,16 @@ func (s *session) stopServer(t *testing.T) {
 	s.stop = ""
 }
 
+// pythonWithPytest returns an interpreter that has pytest. Debian's package works only with /usr/bin/python3.
+func (s *session) pythonWithPytest(ctx context.Context) (python string, err error) {
+	for _, python = range []string{"python3", "/usr/bin/python3"} {
+		if err = s.shell(ctx, python+" -c 'import pytest'").Run(); err == nil {
+			return python, nil
+		}
+	}
+	return "", fmt.Errorf("import pytest: %w", err)
+}
+
 func (s *session) run(t *testing.T, c command) {
 	t.Helper()
 	line := s.placeholders.Replace(c.text)
@@ -154,10 +164,12 @@ func (s *session) run(t *testing.T, c command) {
 			return
 		}
 	case strings.HasPrefix(line, "python3 -m pytest"):
-		if err := s.shell(t.Context(), "python3 -c 'import pytest'").Run(); err != nil {
+		python, err := s.pythonWithPytest(t.Context())
+		if err != nil {
 			t.Run("pytest", func(t *testing.T) { t.Skipf("%s: %v", line, err) })
 			return
 		}
+		line = python + strings.TrimPrefix(line, "python3")
 	case strings.Contains(line, "node --test"):
 		if err := s.shell(t.Context(), "node --test-concurrency=1 --version").Run(); err != nil {
 			t.Run("node", func(t *testing.T) { t.Skipf("%s: %v", line, err) })
