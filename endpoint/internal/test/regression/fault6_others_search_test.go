@@ -30,7 +30,7 @@ func TestRemovalSearchesAgainForASuccessorOfAnotherCluster(t *testing.T) {
 			o, fleet := w.newObject(), fleetOf(t, w.Spec)
 			o.reconcile()
 			finish(t, w.Client, fleet)
-			w.requireSearchOf(test.projects)
+			w.setUpSearchOf(test.projects)
 			check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
 
 			var neighbor sync.WaitGroup
@@ -54,7 +54,8 @@ func TestRemovalSearchesAgainForASuccessorOfAnotherCluster(t *testing.T) {
 	}
 }
 
-// recreateAndRegister replaces the only private endpoint as fast as Azure allows. It does not poll, because reads may lag.
+// recreateAndRegister replaces the only private endpoint as fast as Azure allows. It watches the
+// simulator's snapshot instead of using a poller, whose reads would lag.
 func (w testbed) recreateAndRegister(spec endpoint.Spec, serviceID string) {
 	w.t.Helper()
 	service, err := privatelink.ParsePrivateLinkServiceID(serviceID)
