@@ -29,13 +29,18 @@ func TestFleetGoesOnWithANewKey(t *testing.T) {
 		time.Sleep(time.Hour)
 		revoked := w.Sim.Account().APIKey
 		revoked.Private += "x"
+		// In the first step, every member may repeat the failed read of its cluster.
+		ctx := fixture.WithSenders(t.Context(), 30)
 		var step endpoint.FleetStep
 		for n := range 4 {
 			from := len(w.Sim.Journal().Requests())
 			w.UseTransport(t, w.Sim, revoked, policy.RetryOptions{})
 			var err error
-			step, err = w.Client.StepFleet(t.Context(), fleet, &options)
+			step, err = w.Client.StepFleet(ctx, fleet, &options)
 			fixture.Check(t, err)
+			if step.Requests > 1+30 {
+				t.Fatalf("step %d sent %d requests to TiDB Cloud, want at most one list and one read per member", n, step.Requests)
+			}
 			if sent := len(w.Sim.Journal().Requests()) - from; step.Failed != 30 || n > 0 && sent > 10 || time.Until(step.Next) > time.Minute {
 				t.Fatalf("step %d sent %d requests: %+v", n, sent, step)
 			}
