@@ -90,8 +90,9 @@ func TestTerminalPrompt(t *testing.T) {
 		typed string
 		code  int
 	}{
-		"answer": {"tuna-salad\r", exit.Done},
-		"Ctrl-C": {"tuna\x03", exit.Interrupted},
+		"answer":         {"tuna-salad\r", exit.Done},
+		"Esc and Ctrl-C": {"tuna\x1b\x03salad\r", exit.Interrupted},
+		"Ctrl-C":         {"tuna\x03", exit.Interrupted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
