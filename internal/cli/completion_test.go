@@ -21,6 +21,7 @@ func TestCompletion(t *testing.T) {
 		"__complete --simulator plan x --cluster ":   "cluster-1\t1077",
 		"__complete --simulator plan x --cluster 10": "000\tcluster-1",
 		"__complete --simulator connect x --subnet ": "/virtualNetworks/vnet/subnets/default",
+		"__complete connect x --tag a=b --ta":        "--tag\t",
 		"__complete status ":                         ":4\n", // nothing, and no files
 	} {
 		r := invoke(t, nil, "", strings.Split(line, " ")...)
