@@ -94,6 +94,7 @@ library:
 
   - {name: "Go, mock", mock: error, states: &usual [no endpoint, Discovered, Active, Rejected], calls: *calls}
   - {name: "Go, mock with 404", mock: "404", states: &working [no endpoint, Active], calls: *calls}
+  - {name: "Go, mock of several projects", mock: error, states: [several projects], calls: [List]}
   - {name: "Go, instant mock", condition: instant, mock: error, timeout: 10.5s, states: *working, calls: *calls}
   - {name: "Go, short timeout", timeout: 5.5s, states: *usual, calls: *calls}
   - {name: "Go, timeout of a minute", timeout: 60.5s, states: [Pending, Gone, cluster deleted later], calls: *calls}

@@ -46,6 +46,7 @@ var states = map[string]state{
 	"Disconnected in an overlap": {before: both(add(simulator.EndpointStateDisconnected), addOverlap)},
 	"no endpoint in an overlap":  {before: addOverlap},
 	"80 endpoints":               {after: listManyEndpoints},
+	"several projects":           {before: addProjects},
 }
 
 func both(first, second change) change {
@@ -54,6 +55,17 @@ func both(first, second change) change {
 
 func add(state simulator.EndpointState) change {
 	return func(f *fixture) { f.addEndpoint(f.Spec.EndpointID.Name, state) }
+}
+
+// addProjects adds more projects than clusters, and one endpoint for each new cluster. The cluster IDs are too short
+// to match generatedID, so a mock does not mistake a read of these clusters for the read that gets the handles.
+func addProjects(f *fixture) {
+	for _, id := range []string{"1", "2"} {
+		f.Simulator.AddProject("empty" + id)
+		f.Simulator.AddCluster(simulator.Cluster{ID: id, ProjectID: f.Simulator.AddProject("team" + id)})
+		_, err := f.Simulator.AddEndpoint(simulator.Endpoint{Name: "app" + id, ClusterID: id, SubnetID: f.Spec.SubnetID.String()})
+		check(f.t, err)
+	}
 }
 
 func useAnotherRegion(f *fixture) {
