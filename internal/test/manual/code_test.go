@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testclone"
 )
 
 // TestGoBlocks checks that every Go block of the manual parses, and that it appears line for
@@ -18,7 +20,7 @@ import (
 func TestGoBlocks(t *testing.T) {
 	t.Parallel()
 	var sources []string
-	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+	err := testclone.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err

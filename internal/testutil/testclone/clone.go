@@ -1,4 +1,4 @@
-// Package testclone lets a test of the root module read the files of a nested module.
+// Package testclone lets a test read the files of the repository, including those of nested modules.
 package testclone
 
 import (
