@@ -27,6 +27,7 @@ func TestDuplicateKeepsItsAdviceUnlessItIsSurplus(t *testing.T) {
 		"Rejected":               {endpoint: state(privatelink.ConnectionStatusRejected, "", ""), safeToDelete: true},
 		"Rejected while Pending": {endpoint: state(privatelink.ConnectionStatusRejected, model.StatusPending, "10.0.0.4"), safeToDelete: true},
 		"WrongAddress":           {endpoint: state(privatelink.ConnectionStatusApproved, model.StatusActive, "10.0.0.9")},
+		"Pending, wrong address": {endpoint: state(privatelink.ConnectionStatusPending, model.StatusPending, "10.0.0.9")},
 		"Deleting":               {endpoint: state(privatelink.ConnectionStatusApproved, model.StatusDeleting, "10.0.0.4")},
 	}
 	for name, subject := range states {
@@ -39,7 +40,7 @@ func TestDuplicateKeepsItsAdviceUnlessItIsSurplus(t *testing.T) {
 			switch {
 			case subject.safeToDelete && other.serves:
 				want = "delete it[ with {Client.Disconnect}]: it carries no traffic"
-			case name == "Pending", name == "Deleting":
+			case want == "": // an operation in progress has no finding
 				want = lookAgain
 			}
 			found := duplicates([]audited{a, b}, map[string]Finding{a.id: a.judge(), b.id: b.judge()})
