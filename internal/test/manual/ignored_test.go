@@ -9,7 +9,8 @@ import (
 func TestGitIgnoresTheFilesOfTheWalkthroughs(t *testing.T) {
 	t.Parallel()
 	files := []string{
-		"azure/azureProfile.json", "ca.env", "ca.pem", "demo.json", "password.txt", "shared/ca.pem", "sim.env", "state.json", "truststore.p12",
+		"azure/azureProfile.json", "ca.env", "ca.pem", "demo.json", "endpoints.txt", "password.txt",
+		"shared/ca.pem", "shop.yaml", "sim.env", "state.json", "status.json", "truststore.p12",
 		"examples/controller/password.txt", "examples/terraform/.terraform/providers", "examples/terraform/terraform.tfstate",
 	}
 	if ignored := strings.Fields(run(t, root, "git", append([]string{"check-ignore"}, files...)...)); !slices.Equal(ignored, files) {
