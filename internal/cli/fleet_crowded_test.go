@@ -44,7 +44,7 @@ func TestCrowdedFleetFigures(t *testing.T) {
 				measure := func(unrelated int) (requests, bytes int64) {
 					time.Sleep(time.Hour) // the rate limits recover
 					azure := &crowd.Transport{Inner: s.sim, Type: "networkInterfaces", Group: test.crowded, Size: unrelated}
-					s.front = azure
+					s.front = azure.Do
 					start := time.Now()
 					if r := s.command(step{words: strings.Fields(line), input: file}); r.code != code || strings.Contains(r.log, "Warning") {
 						t.Errorf("%s: exit code %d\n%.2000s", line, r.code, r.log)
