@@ -400,6 +400,9 @@ func TestControlFromElsewhere(t *testing.T) {
 		if w.Code != test.want || test.want == 403 && !strings.Contains(w.Body.String(), "control API") {
 			t.Errorf("%s: %d %s, want %d", name, w.Code, w.Body, test.want)
 		}
+		if name == "with another" && !strings.Contains(w.Body.String(), "a new token at every start") {
+			t.Errorf("%s does not explain why a token stops working", w.Body)
+		}
 	}
 }
 
