@@ -18,9 +18,12 @@ func TestPage(t *testing.T) {
 		"<html><head><title>403 Forbidden</title></head><body><center><h1>Forbidden</h1></center>\n<hr>nginx</body></html>": "403 Forbidden Forbidden nginx",
 		"\ufeff\n<!DOCTYPE html><style>p{color:red}</style><p>Caf&eacute; &lt;admin&gt;</p><script>if (a<b) {}</script>":    "Café <admin>",
 		"<TITLE lang=en>Bl&#111;cked</TITLE><!-- rule 7 --><p>by policy<script>cut off":                                     "Blocked by policy",
-		"RBAC: access denied": "RBAC: access denied",
-		"<p>a\x1b[2J\u202eb":  "a [2J b",
-		"<html></html>":       "",
+		"<title>502 Bad\nGateway</title><h1>502 Bad Gateway</h1><hr>nginx":                                                  "502 Bad Gateway nginx",
+		"<title>Down</title><h1>Down</h1>":     "Down",
+		"<title>Down</title><h1>Downtime</h1>": "Down Downtime",
+		"RBAC: access denied":                  "RBAC: access denied",
+		"<p>a\x1b[2J\u202eb":                   "a [2J b",
+		"<html></html>":                        "",
 	} {
 		if got, ok := Page(reply(403, body)); !ok || got != want {
 			t.Errorf("%q: %q, %t, want %q", body, got, ok, want)

@@ -12,6 +12,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
@@ -86,7 +87,7 @@ func (r deletionReport) explanation(result endpoint.DeleteFindingsResult) string
 	case len(r.clouds(f)) == 0 && result.HostNameUse != "": // one warning has the remedy for all of these
 		return "skipped because " + r.hostUse(result)
 	case len(r.clouds(f)) == 0:
-		return "skipped because " + result.Skipped + "; " + f.Remedy
+		return "skipped because " + failure.JoinClauses(result.Skipped, f.Remedy)
 	case result.Skipped != "" && !result.Deleted.PrivateEndpoint:
 		return "skipped because " + result.Skipped
 	case result.Skipped != "":

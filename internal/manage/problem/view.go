@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
 // View is what went wrong with one of many; all fields are "" if nothing did.
@@ -25,7 +26,7 @@ func (w Words) Failure(err error) View {
 			remedies = append(remedies, p.Remedy)
 		}
 	}
-	return View{strings.Join(texts, "; "), strings.Join(remedies, "; "), Code(err)}
+	return View{failure.JoinClauses(texts...), strings.Join(remedies, "; "), Code(err)}
 }
 
 // String returns the error and the remedy in one line.
@@ -33,5 +34,5 @@ func (f View) String() string {
 	if f.Remedy == "" {
 		return f.Error
 	}
-	return strings.TrimSuffix(f.Error, ".") + "; " + f.Remedy
+	return failure.JoinClauses(f.Error, f.Remedy)
 }
