@@ -1,0 +1,106 @@
+package inspect_test
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/sim/greeter"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// endings contains how the text of some checks must end.
+type endings map[endpoint.CheckName]string
+
+func (want endings) check(t *testing.T, report *endpoint.Report) {
+	t.Helper()
+	got := map[endpoint.CheckName]string{}
+	for _, check := range report.Checks {
+		got[check.Name] = check.Found
+	}
+	for name, ending := range want {
+		if !strings.HasSuffix(got[name], ending) {
+			t.Errorf("%s: got %q, want it to end with %q", name, got[name], ending)
+		}
+	}
+}
+
+func failAlways(t *testing.T, w *fixture.Clouds, cloud, path string) {
+	t.Helper()
+	fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Cloud: cloud, Path: path, Status: 503, Times: -1}))
+}
+
+func TestUnreadTiDBCloudHidesTheTarget(t *testing.T) {
+	t.Parallel()
+	const noService, noRegistration = "the endpoint service could not be read", "the registration could not be read"
+	for path, reason := range map[string]string{
+		"":                           noService,
+		"privateEndpointConnections": noRegistration + ", so the alias could not be matched to this service",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := fixture.New(t, fixture.Options{})
+			w.CreateByAlias(t)
+			ep := w.Connect(t)
+			failAlways(t, w, "tidbcloud", path)
+			want := endings{endpoint.CheckNameTarget: reason, endpoint.CheckNameConnection: reason, endpoint.CheckNamePrivateIPAddress: noRegistration}
+			verified, err := ep.Verify(t.Context(), nil)
+			fixture.Check(t, err)
+			want.check(t, verified)
+			want[endpoint.CheckNameHostName] = noRegistration
+			want.check(t, inspectFrom(t, w, fixture.NearMachine()))
+
+			w.Sim.ClearFaults()
+			fixture.Check(t, inspectFrom(t, w, fixture.NearMachine()).Err())
+		})
+	}
+}
+
+func TestUnreadClusterHidesItsProject(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		w.Spec.NodeGroup.ID = w.Cluster.NodeGroupID
+		failAlways(t, w, "tidbcloud", "/v1beta1/clusters/"+w.Cluster.ClusterID)
+		endings{endpoint.CheckNameElsewhere: "the cluster's project is not known"}.check(t, inspectFrom(t, w, fixture.NearMachine()))
+	})
+}
+
+func TestUnreadAzureLeavesOnlyTheRegisteredAddress(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		failAlways(t, w, "azure", "")
+		for want, addresses := range map[string][]string{
+			"but TiDB Cloud has registered 10.0.0.4":      {"10.0.0.9"},
+			"only 10.0.0.4 is registered with TiDB Cloud": {"10.0.0.4", "10.0.0.9"},
+		} {
+			endings{endpoint.CheckNameHostName: want}.check(t, inspectFrom(t, w, &fixture.Machine{Addresses: addresses}))
+		}
+	})
+}
+
+func TestUnreadHostNameVerifiesNoCertificate(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		failAlways(t, w, "tidbcloud", "")
+		certificate, err := simulator.NewAuthority().Issue("example.com")
+		fixture.Check(t, err)
+		options := fixture.NearMachine().Options()
+		options.Server = true
+		options.DialContext = func(context.Context, string, string) (net.Conn, error) {
+			return greeter.Dial(&tls.Config{Certificates: []tls.Certificate{*certificate}}), nil
+		}
+		report, err := w.Client.Inspect(t.Context(), w.Spec, options)
+		fixture.Check(t, err)
+		endings{endpoint.CheckNameServer: "its names are not verified, because the endpoint's host name is not known"}.check(t, report)
+	})
+}
