@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/greeter"
@@ -47,12 +49,16 @@ func TestUnreadTiDBCloudHidesTheTarget(t *testing.T) {
 			w.CreateByAlias(t)
 			ep := w.Connect(t)
 			failAlways(t, w, "tidbcloud", path)
-			want := endings{endpoint.CheckNameTarget: reason, endpoint.CheckNameConnection: reason, endpoint.CheckNamePrivateIPAddress: noRegistration}
+			want := endings{endpoint.CheckNameTarget: reason, endpoint.CheckNameConnection: reason}
 			verified, err := ep.Verify(t.Context(), nil)
 			fixture.Check(t, err)
 			want.check(t, verified)
 			want[endpoint.CheckNameHostName] = noRegistration
-			want.check(t, inspectFrom(t, w, fixture.NearMachine()))
+			inspected := inspectFrom(t, w, fixture.NearMachine())
+			want.check(t, inspected)
+			if !strings.Contains(inspected.String(), "report ready: unknown\n") {
+				t.Errorf("want an unknown readiness in:\n%s", inspected)
+			}
 
 			w.Sim.ClearFaults()
 			fixture.Check(t, inspectFrom(t, w, fixture.NearMachine()).Err())
@@ -102,5 +108,19 @@ func TestUnreadHostNameVerifiesNoCertificate(t *testing.T) {
 		report, err := w.Client.Inspect(t.Context(), w.Spec, options)
 		fixture.Check(t, err)
 		endings{endpoint.CheckNameServer: "its names are not verified, because the endpoint's host name is not known"}.check(t, report)
+	})
+}
+
+func TestUnreadNodeGroupsDoNotBlameTheCluster(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		w.Spec.NodeGroup.ID = ""
+		withoutNodeGroups := fixture.Rewrite("dedicated.tidbapi.com", `"tidbNodeGroups"`, `"omitted"`)
+		w.UseTransport(t, withoutNodeGroups(w.Sim), w.Sim.Account().APIKey, policy.RetryOptions{})
+		failAlways(t, w, "tidbcloud", "tidbNodeGroups")
+		want := endings{endpoint.CheckNameCluster: "ACTIVE", endpoint.CheckNameActive: "the node group is not known"}
+		want.check(t, inspectFrom(t, w, fixture.NearMachine()))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -54,6 +55,39 @@ func TestLikeliestRemedyComesFirst(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNoRepairRestsOnAFailedRead(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		situation, failingPath string
+		check                  endpoint.CheckName
+		remedy                 string
+	}{
+		{"gone since", "", endpoint.CheckNameProvisioned, "read the endpoint again with Endpoint.Refresh, then try again"},
+		{"other node group", "privateLinkService", endpoint.CheckNameElsewhere, "check the cluster and the node group (set with Spec.NodeGroup)"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := situations()[test.situation].start(t, true, azcore.ClientOptions{})
+			fixture.Check(t, b.Simulator.InjectFault(simulator.Fault{Cloud: "tidbcloud", Path: test.failingPath, Status: 503, Times: -1}))
+			checks := must(b.client.Inspect(b.ctx, b.Spec, nil)).Checks
+			if got := checks[slices.IndexFunc(checks, func(c endpoint.Check) bool { return c.Name == test.check })]; got.Remedy != test.remedy {
+				t.Errorf("%s: got the remedy %q, want %q", test.situation, got.Remedy, test.remedy)
+			}
+		})
+	}
+}
+
+func TestPeriodOfASkippedCheckEndsNoClause(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		b := situations()["Active"].start(t, true, azcore.ClientOptions{})
+		fixture.Check(t, b.Simulator.RejectConnection(b.id, "Not approved."))
+		fixture.Check(t, errOf(b.TiDB.BeginDeleteCluster(b.ctx, b.cluster, nil)))
+		if report := must(b.client.Inspect(b.ctx, b.Spec, nil)).String(); !strings.Contains(report, "Not approved; see ") {
+			t.Errorf("want Azure's message without its period in:\n%s", report)
+		}
+	})
 }
 
 func TestTimeoutReportsTheLastFailureOnce(t *testing.T) {
