@@ -33,8 +33,8 @@ func (f *Fleet) Check(specs ...model.Spec) error {
 // change is a call of Set that has not been applied.
 type change struct {
 	specs   []model.Spec
-	keys    map[string]bool    // of specs
-	members map[string]*member // before the call
+	keys    map[string]bool    // the specs' keys
+	members map[string]*member // the fleet's current members
 }
 
 // otherSpecs returns the specs that the fleet keeps besides the change's specs.
