@@ -17,7 +17,8 @@ var flaws = map[string]*regexp.Regexp{
 }
 
 // separator matches what a search for repeated words ignores. The message of an injected fault repeats its status.
-var separator = regexp.MustCompile(`\b([45]\d\d) [\w ]+:|:|\bList`)
+// A cause may begin with the operation's noun and a name, as in `find cluster: cluster "prod" not found`.
+var separator = regexp.MustCompile(`\b([45]\d\d) [\w ]+:|: \w+ "|:|\bList`)
 
 // wantReadable checks that a message has no flaw, and no phrase twice in a row.
 func wantReadable(t *testing.T, text string) {
