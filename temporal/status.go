@@ -115,6 +115,14 @@ func (s Status) doubts() (line string) {
 	return line
 }
 
+// withoutPeriod removes the final period of a cloud's message, so that more can follow. An ellipsis stays.
+func withoutPeriod(message string) string {
+	if strings.HasSuffix(message, "...") {
+		return message
+	}
+	return strings.TrimSuffix(message, ".")
+}
+
 // Member is one endpoint of a fleet, as [Client.Members] returns it.
 type Member struct {
 	// EndpointID and NodeGroup are the spec's.

@@ -45,3 +45,20 @@ func TestStatusMessageFollowsAMember(t *testing.T) {
 		want(1, "")
 	})
 }
+
+func TestStatusMessageAddsMissingAttributes(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ message, noAttributes, want string }{
+		{"", "no attributes", "no attributes"},
+		{"Azure is busy.", "", "Azure is busy."},
+		{"Azure is busy", "no attributes", "Azure is busy; no attributes"},
+		{"Azure is busy.", "no attributes", "Azure is busy; no attributes"},
+		{"Azure is...", "no attributes", "Azure is...; no attributes"},
+	} {
+		var e entity
+		e.Last.Message, e.Last.NoAttributes = test.message, test.noAttributes
+		if got := e.status(time.Time{}).Message; got != test.want {
+			t.Errorf("%q and %q: got the message %q, want %q", test.message, test.noAttributes, got, test.want)
+		}
+	}
+}
