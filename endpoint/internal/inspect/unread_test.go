@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -64,6 +65,48 @@ func TestUnreadTiDBCloudHidesTheTarget(t *testing.T) {
 			fixture.Check(t, inspectFrom(t, w, fixture.NearMachine()).Err())
 		})
 	}
+}
+
+func TestUnreadRegistrationBlamesNoAlias(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.CreateByAlias(t)
+		w.Connect(t)
+		updating := fixture.Rewrite("management.azure.com", `"Succeeded"`, `"Updating"`)
+		w.UseTransport(t, updating(w.Sim), w.Sim.Account().APIKey, policy.RetryOptions{})
+		found, err := w.Client.Get(t.Context(), w.Spec, nil)
+		fixture.Check(t, err)
+		failAlways(t, w, "tidbcloud", "privateEndpointConnections")
+		report, err := found.Endpoint.Verify(t.Context(), nil)
+		fixture.Check(t, err)
+		provisioned := report.Checks[slices.IndexFunc(report.Checks, func(c endpoint.Check) bool { return c.Name == endpoint.CheckNameProvisioned })]
+		if want := "check the endpoint again when TiDB Cloud can be read"; provisioned.Remedy != want {
+			t.Errorf("got the remedy %q, want %q", provisioned.Remedy, want)
+		}
+
+		w.Sim.ClearFaults()
+		report, err = found.Endpoint.Verify(t.Context(), nil)
+		fixture.Check(t, err)
+		fixture.Check(t, report.Err())
+	})
+}
+
+func TestUnreadOtherClustersMakeReadinessUnknown(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		failAlways(t, w, "tidbcloud", "clusters/-/tidbNodeGroups/-/privateEndpointConnections")
+		if report := inspectFrom(t, w, fixture.NearMachine()); !strings.Contains(report.String(), "report ready: unknown\n") {
+			t.Errorf("want an unknown readiness in:\n%s", report)
+		}
+
+		fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), ""))
+		if report := inspectFrom(t, w, fixture.NearMachine()); !strings.Contains(report.String(), "report ready: no\n") {
+			t.Errorf("want a Rejected endpoint not to be ready in:\n%s", report)
+		}
+	})
 }
 
 func TestUnreadClusterHidesItsProject(t *testing.T) {

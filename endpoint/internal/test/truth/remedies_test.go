@@ -64,7 +64,7 @@ func TestNoRepairRestsOnAFailedRead(t *testing.T) {
 		check                  endpoint.CheckName
 		remedy                 string
 	}{
-		{"gone since", "", endpoint.CheckNameProvisioned, "read the endpoint again with Endpoint.Refresh, then try again"},
+		{"gone since", "", endpoint.CheckNameProvisioned, "check the endpoint again when TiDB Cloud can be read"},
 		{"other node group", "privateLinkService", endpoint.CheckNameElsewhere, "check the cluster and the node group (set with Spec.NodeGroup)"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
