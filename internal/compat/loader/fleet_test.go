@@ -84,61 +84,55 @@ func TestWriteFleets(t *testing.T) {
 	})
 }
 
-func TestFleetsContinue(t *testing.T) { forEachRelease(t, continueFleets) }
+func TestFleetsContinue(t *testing.T) { forEachRecord(t, "fleets.json.gz", continueFleet) }
 
-func continueFleets(t *testing.T, dir string) {
-	all := read[[]savedFleet](t, dir, "fleets.json.gz")
-	if len(all) == 0 {
-		t.Fatal("no saved fleets")
-	}
-	for i, saved := range all {
-		t.Run(fmt.Sprint("after step ", i), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				clouds := load(t, saved.State)
-				if got := connections(t, clouds.Simulator); !maps.Equal(got, saved.Connections) {
-					t.Fatalf("loaded connections = %+v, want %+v", got, saved.Connections)
-				}
-				var fleet endpoint.Fleet
-				check(t, json.Unmarshal(saved.Fleet, &fleet))
-				if got := removing(&fleet); !maps.Equal(got, saved.Removing) {
-					t.Fatalf("loaded members and removals = %v, want %v", got, saved.Removing)
-				}
-				finish(t, clouds, &fleet, func() {
-					text := encode(t, &fleet)
-					fleet = endpoint.Fleet{}
-					check(t, json.Unmarshal(text, &fleet))
-				})
-
-				want := map[string]bool{"kept": false, "rejected": false, "moved": false, "failed": false}
-				if got := removing(&fleet); !maps.Equal(got, want) {
-					t.Errorf("members and removals = %v, want %v", got, want)
-				}
-				for _, m := range fleet.Members() {
-					if s := m.Spec; s.EndpointID.Name == "kept" && (s.Tags["team"] != "orders" || s.RequestMessage != "hello" || s.CustomNetworkInterfaceName != "kept-nic") {
-						t.Errorf("the spec lost a setting: %+v", s)
-					}
-					if s := m.Spec; s.EndpointID.Name == "kept" && !slices.Equal(s.ApplicationSecurityGroupIDs, []string{securityGroupID(s)}) {
-						t.Errorf("the spec lost its security group: %+v", s)
-					}
-				}
-				got := connections(t, clouds.Simulator)
-				for name := range want {
-					if !got[name].works() {
-						t.Errorf("%s does not work: %+v", name, got[name])
-					}
-				}
-				for _, name := range []string{"kept", "released"} {
-					if got[name] != saved.Connections[name] {
-						t.Errorf("%s changed from %+v to %+v", name, saved.Connections[name], got[name])
-					}
-				}
-				if c, ok := got["removed"]; ok {
-					t.Errorf("the removed endpoint still exists: %+v", c)
-				}
-				if address := got["moved"].IPAddress; address != newAddress {
-					t.Errorf("the moved endpoint has the IP address %s, want %s", address, newAddress)
-				}
+func continueFleet(t *testing.T, i int, saved savedFleet) {
+	t.Run(fmt.Sprint("after step ", i), func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			clouds := load(t, saved.State)
+			if got := connections(t, clouds.Simulator); !maps.Equal(got, saved.Connections) {
+				t.Fatalf("loaded connections = %+v, want %+v", got, saved.Connections)
+			}
+			var fleet endpoint.Fleet
+			check(t, json.Unmarshal(saved.Fleet, &fleet))
+			if got := removing(&fleet); !maps.Equal(got, saved.Removing) {
+				t.Fatalf("loaded members and removals = %v, want %v", got, saved.Removing)
+			}
+			finish(t, clouds, &fleet, func() {
+				text := encode(t, &fleet)
+				fleet = endpoint.Fleet{}
+				check(t, json.Unmarshal(text, &fleet))
 			})
+
+			want := map[string]bool{"kept": false, "rejected": false, "moved": false, "failed": false}
+			if got := removing(&fleet); !maps.Equal(got, want) {
+				t.Errorf("members and removals = %v, want %v", got, want)
+			}
+			for _, m := range fleet.Members() {
+				if s := m.Spec; s.EndpointID.Name == "kept" && (s.Tags["team"] != "orders" || s.RequestMessage != "hello" || s.CustomNetworkInterfaceName != "kept-nic") {
+					t.Errorf("the spec lost a setting: %+v", s)
+				}
+				if s := m.Spec; s.EndpointID.Name == "kept" && !slices.Equal(s.ApplicationSecurityGroupIDs, []string{securityGroupID(s)}) {
+					t.Errorf("the spec lost its security group: %+v", s)
+				}
+			}
+			got := connections(t, clouds.Simulator)
+			for name := range want {
+				if !got[name].works() {
+					t.Errorf("%s does not work: %+v", name, got[name])
+				}
+			}
+			for _, name := range []string{"kept", "released"} {
+				if got[name] != saved.Connections[name] {
+					t.Errorf("%s changed from %+v to %+v", name, saved.Connections[name], got[name])
+				}
+			}
+			if c, ok := got["removed"]; ok {
+				t.Errorf("the removed endpoint still exists: %+v", c)
+			}
+			if address := got["moved"].IPAddress; address != newAddress {
+				t.Errorf("the moved endpoint has the IP address %s, want %s", address, newAddress)
+			}
 		})
-	}
+	})
 }

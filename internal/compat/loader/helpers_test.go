@@ -45,6 +45,30 @@ func forEachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 	}
 }
 
+// forEachRecord calls test with each record in the named file of each release, and with its index.
+// Many releases saved the same records, so a record that another release has byte for byte is tested once.
+func forEachRecord[T any](t *testing.T, name string, test func(t *testing.T, i int, saved T)) {
+	tested := map[string]bool{}
+	forEachRelease(t, func(t *testing.T, dir string) {
+		records, before := read[[]json.RawMessage](t, dir, name), len(tested)
+		if len(records) == 0 {
+			t.Fatalf("%s has no records", name)
+		}
+		for i, record := range records {
+			if tested[string(record)] {
+				continue
+			}
+			tested[string(record)] = true
+			var saved T
+			check(t, json.Unmarshal(record, &saved))
+			test(t, i, saved)
+		}
+		if len(tested) == before {
+			t.Skip("all of these records were tested for other releases")
+		}
+	})
+}
+
 // outputDir returns the directory for new data. It skips the test if there is none.
 func outputDir(t *testing.T) string {
 	t.Helper()

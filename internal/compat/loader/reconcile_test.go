@@ -57,34 +57,30 @@ func TestWriteReconciliations(t *testing.T) {
 	})
 }
 
-func TestReconciliationsContinue(t *testing.T) { forEachRelease(t, continueReconciliations) }
+func TestReconciliationsContinue(t *testing.T) {
+	forEachRecord(t, "reconciliations.json.gz", continueReconciliation)
+}
 
-func continueReconciliations(t *testing.T, dir string) {
-	all := read[[]savedReconciliation](t, dir, "reconciliations.json.gz")
-	if len(all) == 0 {
-		t.Fatal("no saved reconciliations")
-	}
-	for i, saved := range all {
-		t.Run(fmt.Sprint(i, " ", saved.Action), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				clouds := load(t, saved.State)
-				var s endpoint.Spec
-				var last endpoint.Reconciliation
-				check(t, json.Unmarshal(saved.Spec, &s))
-				check(t, json.Unmarshal(saved.Result, &last))
-				if string(last.Action) != saved.Action || last.Looks != saved.Looks {
-					t.Fatalf("loaded %+v, want action %s and %d reads", last, saved.Action, saved.Looks)
-				}
-				before := connections(t, clouds.Simulator)["orders"]
-				reconcile(t, clouds, s, last, func(endpoint.Reconciliation) {})
-				after := connections(t, clouds.Simulator)
-				if len(after) != 1 || !after["orders"].works() {
-					t.Errorf("connections = %+v, want one that works", after)
-				}
-				if before.works() && after["orders"] != before {
-					t.Errorf("a working connection changed from %+v to %+v", before, after["orders"])
-				}
-			})
+func continueReconciliation(t *testing.T, i int, saved savedReconciliation) {
+	t.Run(fmt.Sprint(i, " ", saved.Action), func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			clouds := load(t, saved.State)
+			var s endpoint.Spec
+			var last endpoint.Reconciliation
+			check(t, json.Unmarshal(saved.Spec, &s))
+			check(t, json.Unmarshal(saved.Result, &last))
+			if string(last.Action) != saved.Action || last.Looks != saved.Looks {
+				t.Fatalf("loaded %+v, want action %s and %d reads", last, saved.Action, saved.Looks)
+			}
+			before := connections(t, clouds.Simulator)["orders"]
+			reconcile(t, clouds, s, last, func(endpoint.Reconciliation) {})
+			after := connections(t, clouds.Simulator)
+			if len(after) != 1 || !after["orders"].works() {
+				t.Errorf("connections = %+v, want one that works", after)
+			}
+			if before.works() && after["orders"] != before {
+				t.Errorf("a working connection changed from %+v to %+v", before, after["orders"])
+			}
 		})
-	}
+	})
 }

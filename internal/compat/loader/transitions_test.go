@@ -170,53 +170,49 @@ func TestWriteTransitions(t *testing.T) {
 	write(t, dir, "transitions.json.gz", all)
 }
 
-func TestTransitionsContinue(t *testing.T) { forEachRelease(t, continueTransitions) }
+func TestTransitionsContinue(t *testing.T) {
+	forEachRecord(t, "transitions.json.gz", continueTransition)
+}
 
-func continueTransitions(t *testing.T, dir string) {
-	all := read[[]transition](t, dir, "transitions.json.gz")
-	if len(all) == 0 {
-		t.Fatal("no saved transitions")
-	}
-	for _, saved := range all {
-		t.Run(saved.Name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				clouds := load(t, saved.Simulator)
-				before := connections(t, clouds.Simulator)
-				var fleet endpoint.Fleet
-				if saved.Fleet == nil {
-					converge(t, clouds, &saved, ignore)
-				} else {
-					check(t, json.Unmarshal(saved.Fleet, &fleet))
-					if got, want := string(encode(t, specsOf(&fleet))), string(encode(t, saved.Specs)); got != want {
-						t.Errorf("loaded specs = %s, want %s", got, want)
-					}
-					finish(t, clouds, &fleet, func() {})
+func continueTransition(t *testing.T, _ int, saved transition) {
+	t.Run(saved.Name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			clouds := load(t, saved.Simulator)
+			before := connections(t, clouds.Simulator)
+			var fleet endpoint.Fleet
+			if saved.Fleet == nil {
+				converge(t, clouds, &saved, ignore)
+			} else {
+				check(t, json.Unmarshal(saved.Fleet, &fleet))
+				if got, want := string(encode(t, specsOf(&fleet))), string(encode(t, saved.Specs)); got != want {
+					t.Errorf("loaded specs = %s, want %s", got, want)
 				}
+				finish(t, clouds, &fleet, func() {})
+			}
 
-				got := connections(t, clouds.Simulator)
-				if !maps.EqualFunc(got, saved.Outcome, func(a, b connection) bool { return a.works() && a.IPAddress == b.IPAddress }) {
-					t.Errorf("connections = %+v, want %+v", got, saved.Outcome)
+			got := connections(t, clouds.Simulator)
+			if !maps.EqualFunc(got, saved.Outcome, func(a, b connection) bool { return a.works() && a.IPAddress == b.IPAddress }) {
+				t.Errorf("connections = %+v, want %+v", got, saved.Outcome)
+			}
+			for name, was := range before {
+				if kept := saved.Outcome[name] == was; kept != (got[name] == was) {
+					t.Errorf("%s went from %+v to %+v, want %+v", name, was, got[name], saved.Outcome[name])
 				}
-				for name, was := range before {
-					if kept := saved.Outcome[name] == was; kept != (got[name] == was) {
-						t.Errorf("%s went from %+v to %+v, want %+v", name, was, got[name], saved.Outcome[name])
-					}
-				}
+			}
 
-				// A state that has lost its record of ownership leaves an endpoint behind.
-				if saved.Fleet == nil {
-					saved.Deleting = true
-					converge(t, clouds, &saved, ignore)
-				} else {
-					for _, s := range specsOf(&fleet) {
-						fleet.Remove(s.ID())
-					}
-					finish(t, clouds, &fleet, func() {})
+			// A state that has lost its record of ownership leaves an endpoint behind.
+			if saved.Fleet == nil {
+				saved.Deleting = true
+				converge(t, clouds, &saved, ignore)
+			} else {
+				for _, s := range specsOf(&fleet) {
+					fleet.Remove(s.ID())
 				}
-				if left := connections(t, clouds.Simulator); len(left) > 0 {
-					t.Errorf("the removal left %+v", left)
-				}
-			})
+				finish(t, clouds, &fleet, func() {})
+			}
+			if left := connections(t, clouds.Simulator); len(left) > 0 {
+				t.Errorf("the removal left %+v", left)
+			}
 		})
-	}
+	})
 }
