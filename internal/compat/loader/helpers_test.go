@@ -63,8 +63,10 @@ func forEachRecord[T any](t *testing.T, name string, test func(t *testing.T, i i
 			check(t, json.Unmarshal(record, &saved))
 			test(t, i, saved)
 		}
-		if len(tested) == before {
-			t.Skip("all of these records were tested for other releases")
+		repeated := len(records) - (len(tested) - before)
+		t.Logf("%d of %d records were already tested for other releases", repeated, len(records))
+		if repeated == len(records) {
+			t.SkipNow()
 		}
 	})
 }
