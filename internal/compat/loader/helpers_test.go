@@ -46,16 +46,18 @@ func forEachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 }
 
 // forEachRecord calls test with each record in the named file of each release, and with its index.
-// Many releases saved the same records, so a record that another release has byte for byte is tested once.
+// Many releases saved the same records, so it skips a record whose JSON it has already tested.
 func forEachRecord[T any](t *testing.T, name string, test func(t *testing.T, i int, saved T)) {
 	tested := map[string]bool{}
 	forEachRelease(t, func(t *testing.T, dir string) {
-		records, before := read[[]json.RawMessage](t, dir, name), len(tested)
+		records := read[[]json.RawMessage](t, dir, name)
 		if len(records) == 0 {
 			t.Fatalf("%s has no records", name)
 		}
+		repeated := 0
 		for i, record := range records {
 			if tested[string(record)] {
+				repeated++
 				continue
 			}
 			tested[string(record)] = true
@@ -63,7 +65,6 @@ func forEachRecord[T any](t *testing.T, name string, test func(t *testing.T, i i
 			check(t, json.Unmarshal(record, &saved))
 			test(t, i, saved)
 		}
-		repeated := len(records) - (len(tested) - before)
 		t.Logf("%d of %d records were already tested for other releases", repeated, len(records))
 		if repeated == len(records) {
 			t.SkipNow()
