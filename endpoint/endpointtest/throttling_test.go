@@ -120,12 +120,11 @@ func TestCallsWaitAsAzureAsks(t *testing.T) {
 		for _, pause := range []time.Duration{64 * time.Second, 10 * time.Minute} {
 			limit := networkLimit{pause: pause, at: at}
 			took, _, err := limit.run(t, options, time.Hour, run)
-			t.Logf("a pause of %v adds %v", pause, took-usual)
 			if err != nil || took > usual+pause+30*time.Second {
-				t.Errorf("got %v after %v, want success within 30s of %v", err, took, usual+pause)
+				t.Errorf("pause of %v: got %v after %v, want success within 30s of %v", pause, err, took, usual+pause)
 			}
 			if limit.early != 0 || limit.events.Load() != 1 {
-				t.Errorf("got %d requests during the pause and %d events, want 0 and 1", limit.early, limit.events.Load())
+				t.Errorf("pause of %v: got %d requests during the pause and %d events, want 0 and 1", pause, limit.early, limit.events.Load())
 			}
 		}
 	})
