@@ -3,6 +3,7 @@ package temporal
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -149,6 +150,9 @@ func TestRemoveAfterASkippedSetOfALostStepFails(t *testing.T) {
 		failed, _ := d.listed()
 		if !failed.Removing || !errors.Is(failed.Err(), endpoint.ErrConflict) {
 			t.Fatalf("%d private endpoints remain, and the member is %+v", d.privateEndpoints(), failed)
+		}
+		if !strings.Contains(failed.Error, "make sure that it is yours, because it may be in use") {
+			t.Errorf("the error does not warn that the endpoint may be somebody else's: %s", failed.Error)
 		}
 		dynamic := d.clouds.Spec
 		dynamic.EndpointID.Name, dynamic.NodeGroup.Cluster = "mistyped", "406"

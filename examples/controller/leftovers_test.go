@@ -40,6 +40,33 @@ func TestEventsNameEveryEndpointThatRemains(t *testing.T) {
 	})
 }
 
+// An object loses its status, and its spec gets another subnet. The finalizer keeps the working endpoint, and
+// its event does not advise deleting that endpoint in Azure.
+func TestEventWarnsThatAKeptEndpointMayBeInUse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffline(t)
+		object := o.create("11111111-0000")
+		o.connected(object)
+		id := object.Status.EndpointID
+		object.Status = PrivateEndpointStatus{}
+		check(t, o.kube.Status().Update(t.Context(), object))
+		var err error
+		object.Spec.SubnetID, err = o.clouds.Simulator.AddSubnet(object.Spec.SubnetID, "other", "")
+		check(t, err)
+		check(t, o.kube.Update(t.Context(), object))
+		o.deleted(object)
+
+		const want = "; check the cluster, the node group, the subnet and the endpoint name. " +
+			"Make sure that the endpoint is yours, because it may be in use and a deletion drops its connections"
+		if n := len(o.recorder.Events); n != 1 {
+			t.Fatalf("got %d events, want 1", n)
+		}
+		if event := <-o.recorder.Events; !strings.HasSuffix(event, want) || !o.exists(id) {
+			t.Errorf("got the event %q, want the endpoint to remain and the remedy %q", event, want)
+		}
+	})
+}
+
 // The API server limits the length of a note, and the recorder merges similar events.
 func TestLongMessageReachesTheAPIServer(t *testing.T) {
 	b := newTestbed(t)

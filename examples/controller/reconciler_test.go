@@ -54,7 +54,7 @@ func TestDeletingARestoredCopySparesTheOriginal(t *testing.T) {
 					if now := production.clouds.Simulator.Snapshot().PrivateEndpoints; len(now) != 1 || !production.exists(original.Status.EndpointID) {
 						t.Errorf("got the endpoints %+v, want only the original's", now)
 					}
-					if log := drill.log.String(); !strings.Contains(log, "status of another object") || !strings.Contains(log, left) {
+					if log := drill.log.String(); !strings.Contains(log, "status of another object. Its endpoint is kept, because it may be in use") || !strings.Contains(log, left) {
 						t.Errorf("the log does not report the original's endpoint: %s", log)
 					}
 				})

@@ -42,8 +42,9 @@ func TestRestoreWithoutStatus(t *testing.T) {
 					t.Errorf("got a Secret with the host %s and the owners %v, want %s and the restored object", secret.Data["host"], secret.OwnerReferences, host)
 				}
 				o.connected(restored)
-				if n := len(o.recorder.Events); n != 1 || !strings.Contains(<-o.recorder.Events, original.Status.EndpointID) {
-					t.Errorf("got %d events, want one with the ID of the original's endpoint", n)
+				want := "may be in use. Delete it only if the original object no longer exists in any Kubernetes cluster: " + original.Status.EndpointID
+				if n := len(o.recorder.Events); n != 1 || !strings.HasSuffix(<-o.recorder.Events, want) {
+					t.Errorf("got %d events, want one that ends with %q", n, want)
 				}
 
 				o.deleted(restored)

@@ -73,6 +73,6 @@ func (r *Run) requireOwnerTag() error {
 	return &failure.Error{
 		Op: errs.OpDisconnect, Origin: failure.OriginAzure, Resource: e.ID.String(), Err: failure.ErrMismatch,
 		Found:  "its " + ownertag.Fleet + " tag changed after the plan was made, so the private endpoint was not deleted",
-		Remedy: "if the fleet should own the endpoint, restore the tag",
+		Remedy: "the endpoint may belong to somebody else and be in use, so restore the tag only if the fleet should own it",
 	}
 }

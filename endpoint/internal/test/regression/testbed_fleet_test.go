@@ -69,13 +69,15 @@ func (w testbed) wantRemoveToSpare(fleet *endpoint.Fleet, theirs endpoint.Endpoi
 	w.wantRemovalToFail(w.Client, fleet, theirs)
 }
 
-// wantRemovalToFail removes a member, which must report a mismatch and keep the neighbor's endpoint.
+// wantRemovalToFail removes a member, which must report a mismatch, keep the neighbor's endpoint and warn that
+// it may be in use.
 func (w testbed) wantRemovalToFail(client *endpoint.Client, fleet *endpoint.Fleet, theirs endpoint.EndpointSnapshot) {
 	w.t.Helper()
 	fleet.Remove(theirs.ID)
 	finishSaved(w.t, client, fleet)
 	w.wantWorking(theirs)
 	wantMembers(w.t, fleet, "tidb: removing Mismatch")
+	wantText(w.t, fleet.Members()[0].Err, mayBeInUse)
 }
 
 // fleetWithAFailedCreation returns a fleet whose member has never had an endpoint, because its only

@@ -138,7 +138,7 @@ func (w testbed) finalizeWithWarning(spec endpoint.Spec, state, warning string) 
 
 // Parts of the warnings with which a finalizer reports what it has kept.
 const (
-	warnRecreated       = "has been re-created"
+	warnRecreated       = "has been re-created since the last reconciliation. Delete it if it is not needed. " + mayBeInUse
 	warnNameReused      = "another private endpoint now has"
 	warnRegisteredAgain = "was registered again"
 	warnNoCluster       = "the spec has no cluster"
