@@ -2,7 +2,10 @@
 // machine's load.
 package alloctest
 
-import "runtime"
+import (
+	"runtime"
+	"testing"
+)
 
 // Bytes returns how many bytes f allocates, including garbage. Allocations by other goroutines are
 // counted too, so the calling test must not run in parallel.
@@ -15,6 +18,18 @@ func Bytes(f func()) uint64 {
 func Objects(f func()) uint64 {
 	before, after := measure(f)
 	return after.Mallocs - before.Mallocs
+}
+
+// Linear fails the test if ten times the work allocates more than 15 times the bytes. allocated returns the
+// bytes that n units of work allocate.
+func Linear(t *testing.T, n int, allocated func(n int) uint64) {
+	t.Helper()
+	allocated(1) // fills caches
+	factor := float64(allocated(10*n)) / float64(allocated(n))
+	t.Logf("figure: %d instead of %d units of work allocate %.1f times the bytes", 10*n, n, factor)
+	if !(factor <= 15) { // also if nothing was allocated
+		t.Errorf("ten times the work allocates %.1f times the bytes, want at most 15", factor)
+	}
 }
 
 func measure(f func()) (before, after runtime.MemStats) {
