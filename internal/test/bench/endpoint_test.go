@@ -21,13 +21,14 @@ func BenchmarkPrivateEndpoint(b *testing.B) {
 	b.Run("simulator", func(b *testing.B) { benchmarkFlow(b, simulated(b)) })
 	b.Run("canned", func(b *testing.B) { benchmarkFlow(b, cannedSubject(b)) })
 	b.Run("armnetwork-fake", func(b *testing.B) { benchmarkFlow(b, fakeSubject(b)) })
+	b.Run("armnetwork-full-fake", func(b *testing.B) { benchmarkFlow(b, fullFakeSubject(b)) })
 }
 
-// BenchmarkPrivateEndpointRatio measures the time of a flow as a multiple of what the two others
-// take.
+// BenchmarkPrivateEndpointRatio measures the time of a flow as a multiple of the time of each
+// baseline.
 func BenchmarkPrivateEndpointRatio(b *testing.B) {
 	var flows []func()
-	for _, s := range []*subject{simulated(b), cannedSubject(b), fakeSubject(b)} {
+	for _, s := range []*subject{simulated(b), cannedSubject(b), fakeSubject(b), fullFakeSubject(b)} {
 		flows = append(flows, func() {
 			if err := s.flow(context.Background()); err != nil {
 				b.Fatal(err)
@@ -37,6 +38,30 @@ func BenchmarkPrivateEndpointRatio(b *testing.B) {
 	took := inTurns(b, flows...)
 	b.ReportMetric(took[0]/took[1], "x-canned")
 	b.ReportMetric(took[0]/took[2], "x-fake")
+	b.ReportMetric(took[0]/took[3], "x-full-fake")
+}
+
+// The comparison with the full fake is fair only if the client decodes the same resource from both.
+func TestFullFakeReturnsTheSimulatorsResource(t *testing.T) {
+	resourceOf := func(s *subject) string {
+		if err := s.flow(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		got, err := s.client.Get(t.Context(), group, "pe-1", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := got.MarshalJSON()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	want, full, echoed := resourceOf(simulated(t)), resourceOf(fullFakeSubject(t)), resourceOf(fakeSubject(t))
+	t.Logf("figure: the simulator's resource has %d bytes, and the echoed request has %d", len(want), len(echoed))
+	if full != want {
+		t.Errorf("the fake returns\n%s\nwant\n%s", full, want)
+	}
 }
 
 // inTurns returns the seconds that each function takes. They take turns, so that other programs

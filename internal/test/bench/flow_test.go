@@ -167,13 +167,33 @@ func cannedSubject(tb testing.TB) *subject {
 // fakeSubject returns armnetwork's own fake as tests usually set it up: it keeps what it is
 // sent and returns that.
 func fakeSubject(tb testing.TB) *subject {
+	return fakeReturning(tb, func(sent armnetwork.PrivateEndpoint) armnetwork.PrivateEndpoint { return sent })
+}
+
+// fullFakeSubject returns armnetwork's fake, set up to return the same resource as the simulator. That
+// resource is larger than the request, because it has the fields that Azure adds.
+func fullFakeSubject(tb testing.TB) *subject {
+	sim := simulated(tb)
+	if err := sim.flow(tb.Context()); err != nil {
+		tb.Fatal(err)
+	}
+	full, err := sim.client.Get(tb.Context(), group, "pe-1", nil)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return fakeReturning(tb, func(armnetwork.PrivateEndpoint) armnetwork.PrivateEndpoint { return full.PrivateEndpoint })
+}
+
+// fakeReturning returns a fake that stores and returns the result of resource for each request.
+func fakeReturning(tb testing.TB, resource func(sent armnetwork.PrivateEndpoint) armnetwork.PrivateEndpoint) *subject {
 	kept := map[string]armnetwork.PrivateEndpoint{}
 	server := fake.PrivateEndpointsServer{
 		BeginCreateOrUpdate: func(_ context.Context, _, name string, sent armnetwork.PrivateEndpoint, _ *armnetwork.PrivateEndpointsClientBeginCreateOrUpdateOptions) (resp azfake.PollerResponder[armnetwork.PrivateEndpointsClientCreateOrUpdateResponse], errResp azfake.ErrorResponder) {
-			sent.Name = &name
-			kept[name] = sent
+			created := resource(sent)
+			created.Name = &name
+			kept[name] = created
 			resp.AddNonTerminalResponse(http.StatusCreated, nil)
-			resp.SetTerminalResponse(http.StatusOK, armnetwork.PrivateEndpointsClientCreateOrUpdateResponse{PrivateEndpoint: sent}, nil)
+			resp.SetTerminalResponse(http.StatusOK, armnetwork.PrivateEndpointsClientCreateOrUpdateResponse{PrivateEndpoint: created}, nil)
 			return resp, errResp
 		},
 		Get: func(_ context.Context, _, name string, _ *armnetwork.PrivateEndpointsClientGetOptions) (resp azfake.Responder[armnetwork.PrivateEndpointsClientGetResponse], errResp azfake.ErrorResponder) {
