@@ -72,7 +72,7 @@ func TestApprovalInEveryState(t *testing.T) {
 		"Discovered":   {"", "ACTIVE"},
 		"Pending":      {"", "ACTIVE"},
 		"Active":       {"", "ACTIVE"},
-		"Failed":       {"status Failed", "FAILED"},
+		"Failed":       {"the acceptance failed", "FAILED"},
 		"Rejected":     {"re-create", "DISCOVERED"},
 		"Disconnected": {"", "ACTIVE"}, // only Azure shows that it is broken
 		"Gone":         {"", "ACTIVE"},

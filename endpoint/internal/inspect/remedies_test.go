@@ -127,7 +127,7 @@ func brokenSituations() map[string]broken {
 			fixture.Check(t, w.Sim.FailNextAcceptance(w.Cluster.ClusterID, "no ip"))
 			fixture.Accept(t, w)
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed: no ip", replaceIt, replace), false},
+		}, one(endpoint.CheckNameActive, "the acceptance failed: no ip", replaceIt, replace), false},
 		"rejected": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
 			w.Create(t)
 			fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), "unknown caller"))
@@ -136,7 +136,7 @@ func brokenSituations() map[string]broken {
 			fixture.Accept(t, w)
 			fixture.Check(t, w.Sim.RejectConnection(w.Spec.EndpointID.String(), "unknown caller"))
 			time.Sleep(10 * time.Minute)
-		}, one(endpoint.CheckNameActive, "in this node group, with the status Failed", replaceIt, replace), false},
+		}, one(endpoint.CheckNameActive, "the acceptance failed", replaceIt, replace), false},
 		"disconnected": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) { fixture.Check(t, w.Connect(t).Unregister(t.Context(), nil)) },
 			one(endpoint.CheckNameConnection, "Disconnected", replaceIt, replace), false},
 		"disconnected behind TiDB Cloud's back": {simulator.Cluster{}, func(t *testing.T, w *fixture.Site) {
@@ -151,7 +151,7 @@ func brokenSituations() map[string]broken {
 		"re-created with a new address": {simulator.Cluster{}, recreateWithNewAddress,
 			one(endpoint.CheckNameConnection, "replaced after it was registered", "replace only its old registration (use Spec.MaxReplacements)", replace), false},
 		"re-created after a failure": {simulator.Cluster{}, recreateAfterFailure,
-			one(endpoint.CheckNameActive, "with the status Failed", "with Endpoint.Reject, then accept the endpoint", rejectAndAccept), false},
+			one(endpoint.CheckNameActive, "the acceptance failed", "with Endpoint.Reject, then accept the endpoint", rejectAndAccept), false},
 		"stale read shows Pending": {simulator.Cluster{}, staleRead(5 * time.Minute),
 			one(endpoint.CheckNameConnection, "Pending, while", "check again in a few minutes", await(3*time.Minute)), false},
 		"stale read shows Gone": {simulator.Cluster{}, staleRead(6 * time.Minute),

@@ -98,7 +98,7 @@ func TestVerify(t *testing.T) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour)
-		}, want{endpoint.CheckNameTiDBCloud: failed}, "in this node group, with the status Failed: no quota left"},
+		}, want{endpoint.CheckNameTiDBCloud: failed}, "the acceptance failed: no quota left"},
 		"replaced behind TiDB Cloud's back": {func(t *testing.T, w *fixture.Clouds, in *typed) {
 			w.Connect(t)
 			poller, err := w.Azure.BeginDeletePrivateEndpoint(t.Context(), w.Spec.EndpointID, nil)

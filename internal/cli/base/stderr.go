@@ -1,9 +1,7 @@
 package base
 
 import (
-	"encoding/json"
 	"io"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -22,31 +20,25 @@ func (a *App) Note(text string) { a.logLine("note", "Note: ", text) }
 
 // noteSimulated reports, once, that the command does not use the real clouds.
 func (a *App) noteSimulated() {
-	if a.Started { // not during completion
-		a.simulated.Do(func() { a.Note("this run is simulated. No real resources are read or changed.") })
+	if a.Started && !a.simulated.Swap(true) { // not during completion
+		a.Note("this run is simulated. No real resources are read or changed.")
 	}
 }
+
+// Simulated reports whether the command uses the built-in simulator, or a simulator server has responded to it.
+func (a *App) Simulated() bool { return a.simulated.Load() }
 
 // logLine prints one message to stderr: after a label, or with -o json as a JSON field.
 func (a *App) logLine(field, label, text string) {
 	line := output.Prose(label+failure.Plain(text), a.proseWidth(), 2) + "\n"
 	if a.Output == output.FormatJSON {
-		line = jsonLine(map[string]string{field: text})
+		line = output.JSONLine(map[string]string{field: text})
 	}
 	if a.progress != nil {
 		a.progress.Above(line)
 		return
 	}
 	_, _ = io.WriteString(a.Log, line) // a failure of stderr cannot be reported
-}
-
-// jsonLine encodes strings, numbers and collections of them, which cannot fail.
-func jsonLine(value any) string {
-	var b strings.Builder
-	encoder := json.NewEncoder(&b)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(value)
-	return b.String()
 }
 
 // errorView is an error with -o json.
@@ -84,7 +76,7 @@ func (a *App) tellJSON(w problem.Words, err error, exitCode int) {
 	if len(all) > 1 {
 		view.Details = all
 	}
-	_, _ = io.WriteString(a.Log, jsonLine(map[string]errorView{"error": view}))
+	_, _ = io.WriteString(a.Log, output.JSONLine(map[string]errorView{"error": view}))
 }
 
 // requestedFormat finds --output in a command line that could not be parsed as a whole.

@@ -100,7 +100,7 @@ func (o acceptOptions) run(ctx context.Context, a *base.App, s *session.Session,
 		d.Next = "To test the connection, ask the endpoint's owner to connect to the host. For a connection string, run:\n  " +
 			next.Command("connection-string", report.Endpoint.ID, report.Service.NodeGroup) + "\n"
 	case d.Warnings == nil:
-		d.Next = opening(ctx, a.Machine, ep)
+		d.Next = opening(ctx, a, ep)
 	}
 	d.Warnings = append(d.Warnings, views.NoAddressWarning(ep.Snapshot().Connection)...)
 	return d, nil
