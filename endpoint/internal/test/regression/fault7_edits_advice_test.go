@@ -10,7 +10,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// mayBeInUse ends the advice about a live endpoint that may be somebody else's.
+// mayBeInUse is part of the advice about a live endpoint that may be somebody else's.
 const mayBeInUse = "Make sure that the endpoint is yours, because it may be in use and a deletion drops its connections"
 
 // removals returns each call that deletes the endpoint of a spec, or previews that.
