@@ -105,14 +105,7 @@ func TestLeftoverDoesNotProveTheAddressOfARejectedEndpoint(t *testing.T) {
 func TestRemoveLeavesANeighborsEndpoint(t *testing.T) {
 	t.Parallel()
 	cases := testsize.Table(t)
-	for property, change := range map[string]func(testbed, *endpoint.Spec){
-		"subnet": func(w testbed, spec *endpoint.Spec) {
-			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
-		},
-		"IP address": func(_ testbed, spec *endpoint.Spec) { spec.PrivateIPAddress = "10.0.0.99" },
-		"interface":  func(_ testbed, spec *endpoint.Spec) { spec.CustomNetworkInterfaceName = "ours" },
-		"cluster":    func(w testbed, spec *endpoint.Spec) { *spec, _ = w.another(simulator.Cluster{}) },
-	} {
+	for property, change := range mismatches() {
 		for name, remove := range removers() {
 			addBubble(cases, property+"/"+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})

@@ -39,14 +39,7 @@ func removals() map[string]func(testbed, endpoint.Spec) error {
 // bypasses the check nor calls the registration a leftover.
 func TestAdviceForAProtectedEndpointKeepsTheCheck(t *testing.T) {
 	t.Parallel()
-	for mistake, edit := range map[string]func(testbed, *endpoint.Spec){
-		"subnet":    func(w testbed, spec *endpoint.Spec) { spec.SubnetID = w.secondSubnet() },
-		"address":   func(_ testbed, spec *endpoint.Spec) { spec.PrivateIPAddress = "10.0.0.77" },
-		"interface": func(_ testbed, spec *endpoint.Spec) { spec.CustomNetworkInterfaceName = "other" },
-		"cluster": func(w testbed, spec *endpoint.Spec) {
-			spec.NodeGroup = endpoint.NodeGroupID{Cluster: w.Simulator.AddCluster(simulator.Cluster{}).ClusterID}
-		},
-	} {
+	for mistake, edit := range mismatches() {
 		for name, remove := range removals() {
 			bubble(t, mistake+"/"+name, func(t *testing.T) {
 				w := newTestbed(t, simulator.Options{})
@@ -98,8 +91,7 @@ func TestFinalizerWarnsThatAnUncheckedEndpointMayBeInUse(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestbed(t, simulator.Options{})
-		neighbor := w.Spec
-		neighbor.NodeGroup = endpoint.NodeGroupID{Cluster: w.Simulator.AddCluster(simulator.Cluster{}).ClusterID}
+		neighbor, _ := w.another(simulator.Cluster{})
 		theirs := w.connect(neighbor)
 		denied := w.process(w.on(toAzure).respond(azureDenied))
 		result, _ := denied.Reconcile(t.Context(), w.Spec, nil) // the state matters, and the error does not

@@ -222,3 +222,15 @@ func ofTeam(team string, spec endpoint.Spec) endpoint.Spec {
 	spec.Tags = map[string]string{"team": team}
 	return spec
 }
+
+// mismatches returns an edit for each property that keeps a spec from describing the testbed's endpoint.
+func mismatches() map[string]func(testbed, *endpoint.Spec) {
+	return map[string]func(testbed, *endpoint.Spec){
+		"subnet": func(w testbed, spec *endpoint.Spec) {
+			spec.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "second", AddressPrefix: "10.9.0.0/16"})
+		},
+		"IP address": func(_ testbed, spec *endpoint.Spec) { spec.PrivateIPAddress = "10.0.0.99" },
+		"interface":  func(_ testbed, spec *endpoint.Spec) { spec.CustomNetworkInterfaceName = "ours" },
+		"cluster":    func(w testbed, spec *endpoint.Spec) { *spec, _ = w.another(simulator.Cluster{}) },
+	}
+}
