@@ -187,7 +187,8 @@ func notRemoved(spec endpoint.Spec) Member {
 		Op: "remove endpoint", Resource: spec.EndpointID.String(), Err: endpoint.ErrConflict,
 		Found: "a step whose result is lost may have created it, but the fleet could not restore its spec because another endpoint requests the IP address " + spec.PrivateIPAddress,
 		Remedy: "if the endpoint exists in Azure, make sure that it is yours, because it may be in use and a deletion drops its connections. " +
-			"To delete it, give the other endpoint a different IP address, and call Set with this member's spec and then Remove. Otherwise, call Release",
+			"To delete it, give the other endpoint a different IP address, and call Set with this member's spec and then Remove. " +
+			"If it does not exist or is not yours, call Release",
 	})
 	member.Removing = true
 	return member

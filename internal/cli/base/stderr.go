@@ -20,7 +20,10 @@ func (a *App) Note(text string) { a.logLine("note", "Note: ", text) }
 
 // noteSimulated reports, once, that the command does not use the real clouds.
 func (a *App) noteSimulated() {
-	if a.Started && !a.simulated.Swap(true) { // not during completion
+	if !a.Started { // during completion
+		return
+	}
+	if alreadyNoted := a.simulated.Swap(true); !alreadyNoted {
 		a.Note("this run is simulated. No real resources are read or changed.")
 	}
 }

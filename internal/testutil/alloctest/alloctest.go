@@ -3,6 +3,7 @@
 package alloctest
 
 import (
+	"math"
 	"runtime"
 	"testing"
 )
@@ -27,7 +28,7 @@ func Linear(t *testing.T, n int, allocated func(n int) uint64) {
 	allocated(1) // fills caches
 	factor := float64(allocated(10*n)) / float64(allocated(n))
 	t.Logf("figure: %d instead of %d units of work allocate %.1f times the bytes", 10*n, n, factor)
-	if !(factor <= 15) { // also if nothing was allocated
+	if math.IsNaN(factor) || factor > 15 { // NaN means that nothing was allocated
 		t.Errorf("ten times the work allocates %.1f times the bytes, want at most 15", factor)
 	}
 }
