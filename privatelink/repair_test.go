@@ -101,6 +101,20 @@ func TestRepairKeepsWhatOthersAdded(t *testing.T) {
 	}
 }
 
+// A changed target would be rejected, so a repair sends it as Azure has stored it.
+func TestRepairKeepsTheSpellingOfTheTarget(t *testing.T) {
+	t.Parallel()
+	p := parameters()
+	stored := strings.Replace(shared(nil), p.Service.String(), p.Service.String()+"/", 1)
+	transport := &script{replies: []reply{{"GET " + endpointPath, 200, nil, stored}, putReply}}
+	if _, err := newClient(transport).BeginRepairPrivateEndpoint(t.Context(), endpointID, p, nil); err != nil {
+		t.Fatal(err)
+	}
+	if want := `"` + p.Service.String() + `/"`; !strings.Contains(transport.bodies[1], want) {
+		t.Errorf("the body of the PUT lacks the target %s: %s", want, transport.bodies[1])
+	}
+}
+
 func decoded(t *testing.T, text string) (value any) {
 	t.Helper()
 	decoder := json.NewDecoder(strings.NewReader(text))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/spelling"
 )
 
 // lost reports whether a creation that ended with err may have been executed: there was no
@@ -43,7 +44,8 @@ func (c *Client) findCreated(ctx context.Context, clusterID, nodeGroupID string,
 		}
 		for _, connection := range page.PrivateEndpointConnections {
 			created := connection.EndpointState == EndpointStatePending || connection.EndpointState == EndpointStateActive
-			if created && strings.EqualFold(connection.EndpointID, parameters.EndpointID) && connection.PrivateIPAddress == failure.PastedAddress(parameters.PrivateIPAddress) {
+			sameAddress := spelling.PlainAddress(connection.PrivateIPAddress) == spelling.PlainAddress(failure.PastedAddress(parameters.PrivateIPAddress))
+			if created && sameAddress && strings.EqualFold(connection.EndpointID, parameters.EndpointID) {
 				return connection, true
 			}
 		}

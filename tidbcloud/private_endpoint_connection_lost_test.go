@@ -88,6 +88,7 @@ func TestFailedRegistrationFindsOnlyItsOwnConnection(t *testing.T) {
 		want               error
 	}{
 		{endpointID, parameters.PrivateIPAddress, "ACTIVE", nil},
+		{endpointID, parameters.PrivateIPAddress + "/32", "ACTIVE", nil},
 		{endpointID, parameters.PrivateIPAddress, "DISCOVERED", tidbcloud.ErrTemporary},
 		{endpointID + "-theirs", parameters.PrivateIPAddress, "ACTIVE", tidbcloud.ErrTemporary},
 		{endpointID, "10.1.2.5", "ACTIVE", tidbcloud.ErrTemporary},

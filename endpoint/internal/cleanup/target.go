@@ -112,7 +112,7 @@ func (t *target) requireUnchanged(_ model.Spec, now decide.Situation, action mod
 	if change := t.Change(now.Service, now.Endpoint); change != "" {
 		return t.skip("it has changed since the audit: " + change)
 	}
-	if !t.clusterKnown() && now.Elsewhere.ID != "" {
+	if !t.clusterKnown() && now.RegisteredElsewhere() {
 		return t.skip("it is registered with " + now.Elsewhere.NodeGroup.String())
 	}
 	return nil

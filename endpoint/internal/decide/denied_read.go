@@ -34,5 +34,6 @@ func (d DeniedRead) ShowsGone() bool {
 	// A working registration can have a message (documented), so only a new message counts (assumed).
 	newMessage := c.Message != "" && !d.Recorded.HadMessage
 	broken := c.ID == d.Recorded.ID && (newMessage || c.Status == model.StatusDeleting)
-	return c.ID == "" || broken
+	unlisted := c.ID == "" && !c.LacksID()
+	return unlisted || broken
 }

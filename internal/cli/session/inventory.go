@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/spelling"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -37,7 +38,8 @@ func connections(listed []tidbcloud.PrivateEndpointConnection) (all []endpoint.C
 	for _, c := range listed {
 		all = append(all, endpoint.Connection{
 			NodeGroup: endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.TidbNodeGroupID}, ID: c.PrivateEndpointConnectionID, EndpointID: c.EndpointID,
-			Status: endpoint.Status(cmp.Or(c.EndpointState, "UNSPECIFIED")), Message: c.Message, PrivateIPAddress: c.PrivateIPAddress, Host: c.Host, Port: c.Port,
+			Status: endpoint.Status(cmp.Or(c.EndpointState, "UNSPECIFIED")), Message: c.Message,
+			PrivateIPAddress: spelling.PlainAddress(c.PrivateIPAddress), Host: c.Host, Port: c.Port,
 		})
 	}
 	return all

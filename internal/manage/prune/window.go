@@ -95,7 +95,7 @@ func leavesRegistration(m endpoint.FleetMember, did effects.Endpoint) bool {
 	switch state := m.Endpoint.ProvisioningState; {
 	case did.PrivateEndpoint == effects.NotDeleted, did.Registration == effects.Deleted:
 		return false
-	case m.Endpoint.Connection.ID == "", !lasting(tidbcloud.EndpointState(m.Endpoint.Connection.Status)):
+	case m.Endpoint.Connection.Status == endpoint.StatusNotRegistered, !lasting(tidbcloud.EndpointState(m.Endpoint.Connection.Status)):
 		return false
 	case state == "", state == privatelink.ProvisioningStateDeleting:
 		return true

@@ -44,6 +44,21 @@ func replace(pattern, with string) change {
 	}
 }
 
+// spell edits every value of a JSON field. The field is a regular expression.
+func spell(field string, as func(string) string) change {
+	re := regexp.MustCompile(`("(?:` + field + `)": ?)"([^"]+)"`)
+	return func(x *exchange) {
+		x.status()
+		x.body = re.ReplaceAllFunc(x.body, func(match []byte) []byte {
+			parts := re.FindSubmatch(match)
+			return fmt.Appendf(nil, "%s%q", parts[1], as(string(parts[2])))
+		})
+	}
+}
+
+// omit hides a JSON field. The field is a regular expression.
+func omit(field string) change { return replace(`"(`+field+`)":`, `"omitted":`) }
+
 type object = map[string]any
 
 const (

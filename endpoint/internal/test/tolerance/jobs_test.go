@@ -153,24 +153,33 @@ func approveThenWithdraw(w *world) error {
 	return w.disconnect() // the owner cleans up
 }
 
+// repeat calls Reconcile or ReconcileDisconnect until it has finished or has a permanent error.
+func (w *world) repeat(name string, step reconcileFunc, spec endpoint.Spec, state *string) error {
+	return w.call(name, func(ctx context.Context) error {
+		for {
+			result, err := step(ctx, spec, &endpoint.ReconcileOptions{State: *state})
+			*state = result.State
+			switch {
+			case err == nil && result.Action == endpoint.ActionNone:
+				return nil
+			case ctx.Err() != nil, err != nil && !errors.Is(err, endpoint.ErrTemporary):
+				return errors.Join(err, ctx.Err())
+			}
+			time.Sleep(max(result.After, time.Second))
+		}
+	})
+}
+
+type reconcileFunc func(context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
+
 func reconcileThenFinalize(w *world) error {
 	var state string
-	type step func(context.Context, endpoint.Spec, *endpoint.ReconcileOptions) (endpoint.Reconciliation, error)
-	repeat := func(name string, step step, claim func(truth) bool) error {
-		return w.call(name, func(ctx context.Context) error {
-			for {
-				result, err := step(ctx, w.Spec, &endpoint.ReconcileOptions{State: state})
-				state = result.State
-				switch {
-				case err == nil && result.Action == endpoint.ActionNone:
-					w.require(claim, name, w.Spec)
-					return nil
-				case ctx.Err() != nil, err != nil && !errors.Is(err, endpoint.ErrTemporary):
-					return errors.Join(err, ctx.Err())
-				}
-				time.Sleep(max(result.After, time.Second))
-			}
-		})
+	repeat := func(name string, step reconcileFunc, claim func(truth) bool) error {
+		err := w.repeat(name, step, w.Spec, &state)
+		if err == nil {
+			w.require(claim, name, w.Spec)
+		}
+		return err
 	}
 	err := repeat("Reconcile", w.Client.Reconcile, truth.works)
 	time.Sleep(10 * time.Minute)

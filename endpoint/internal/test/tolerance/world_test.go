@@ -17,7 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
-// world has a cluster with two other endpoints, which must be unchanged when the test ends.
+// world has a cluster, and clients whose responses pass through a change.
 type world struct {
 	*endpointtest.Clouds
 	difference
@@ -25,7 +25,8 @@ type world struct {
 	cloud *cloud
 }
 
-func newWorld(t *testing.T, d difference, state simulator.EndpointState) *world {
+// newLoneWorld returns a world without other endpoints.
+func newLoneWorld(t *testing.T, d difference, state simulator.EndpointState) *world {
 	t.Helper()
 	sim := simulator.New(&d.options)
 	c := &cloud{sim: sim, change: d.change, turn: make(chan struct{}, 1)}
@@ -37,8 +38,13 @@ func newWorld(t *testing.T, d difference, state simulator.EndpointState) *world 
 	check(t, err)
 	c.direct, err = tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}})
 	check(t, err)
+	return &world{Clouds: clouds, difference: d, t: t, cloud: c}
+}
 
-	w := &world{Clouds: clouds, difference: d, t: t, cloud: c}
+// newWorld returns a world with two other endpoints, which must be unchanged when the test ends.
+func newWorld(t *testing.T, d difference, state simulator.EndpointState) *world {
+	t.Helper()
+	w := newLoneWorld(t, d, state)
 	for _, state := range []simulator.EndpointState{simulator.EndpointStateActive, simulator.EndpointStateDiscovered} {
 		bystander, err := w.AddEndpoint("bystander-"+string(state), state)
 		check(t, err)
