@@ -38,7 +38,7 @@ func TestWords(t *testing.T) {
 				t.Errorf("there is no term %s", term)
 			}
 			of := c
-			if line, ours := strings.CutPrefix(word, problem.Program+" "); ours {
+			if line, ours := strings.CutPrefix(strings.Trim(word, "'"), problem.Program+" "); ours {
 				var err error
 				if of, _, err = root.Find(strings.Fields(line)); err != nil || of == root {
 					t.Errorf("%s: there is no command %q", c.CommandPath(), word)

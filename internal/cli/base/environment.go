@@ -59,7 +59,7 @@ func Variables() []Variable {
 		{EnvResourceManager, "Custom URL of Azure Resource Manager"},
 		{EnvAuthority, "Custom URL of Microsoft Entra ID"},
 		{"SSL_CERT_FILE", "Path to a file with additional CA certificates to trust"},
-		{"PRIVATELINKSIM_FOLLOW", "URL of a simulator server whose speed the waits follow, if every cloud points to it. Set by privatelinksim -fast-clients."},
+		{"PRIVATELINKSIM_FOLLOW", "URL of a simulator server whose speed the waits follow, if every cloud points to it. privatelinksim -fast-clients sets it."},
 		{envProfile, "Default value of --profile"},
 		{EnvNoColor, "Set to any value to disable colored output"},
 	}

@@ -155,8 +155,8 @@ func WordsOf(c *cobra.Command) problem.Words {
 		endpoint.TermReject:           problem.Program + " reject",
 		endpoint.TermDisconnect:       problem.Program + " disconnect",
 		endpoint.TermInspect:          problem.Program + " inspect",
-		endpoint.TermAwaitService:     problem.Program + " service --wait",
-		endpoint.TermAwaitEndpoint:    problem.Program + " status ENDPOINT --wait",
+		endpoint.TermAwaitService:     "'" + problem.Program + " service --wait'", // quoted, because punctuation can follow the command
+		endpoint.TermAwaitEndpoint:    "'" + problem.Program + " status ENDPOINT --wait'",
 		endpoint.TermMaxReplacements:  RepairFromInspect,
 		endpoint.TermDeleteInAzure:    "az network private-endpoint delete",
 		endpoint.TermAgain:            "run the same command again",
