@@ -3,6 +3,7 @@ package tolerance
 import (
 	"context"
 	"errors"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -103,6 +104,38 @@ func TestRegistrationWithoutID(t *testing.T) {
 			check(t, w.disconnect())
 		})
 	}
+}
+
+// A call that must delete the registration first, or cannot finish without that, keeps the private endpoint.
+func TestRegistrationWithoutIDStopsBeforeAzure(t *testing.T) {
+	t.Parallel()
+	for state, call := range map[simulator.EndpointState]func(*world) error{
+		simulator.EndpointStateWrongAddress: (*world).connect,
+		simulator.EndpointStateDisconnected: (*world).disconnect,
+	} {
+		inWorld(t, string(state), state, func(t *testing.T, w *world) {
+			w.cloud.change, w.Spec.MaxReplacements = omit(idField), 1
+			before := w.truth(w.Spec)
+			wantError(t, call(w), endpoint.CodeNotReady, "but without the ID that a deletion requires")
+			if after := w.truth(w.Spec); after != before {
+				t.Errorf("the endpoint went from %v to %v", before, after)
+			}
+		})
+	}
+}
+
+// The endpoint connects by an alias that fits two services, and the handle comes from the wrong service.
+func TestRegistrationWithoutIDIsFoundUnderAnAlias(t *testing.T) {
+	t.Parallel()
+	inWorld(t, "Unregister", simulator.EndpointStateDisconnected, func(t *testing.T, w *world) {
+		name, cluster := path.Base(w.Simulator.Snapshot().PrivateLinkServices[0].ID), w.Spec.NodeGroup.Cluster
+		w.cloud.change = all(spell(azureTarget, alias), spell(serviceName, rewrite(`[^/]+$`, name)), omit(idField))
+		w.Spec.NodeGroup.Cluster = w.Simulator.AddCluster(simulator.Cluster{}).ClusterID
+		e, err := w.find(w.Client)
+		check(t, err)
+		err = w.call("Unregister", func(ctx context.Context) error { return e.Unregister(ctx, nil) })
+		wantError(t, err, endpoint.CodeMismatch, "the endpoint is registered with clusters/"+cluster)
+	})
 }
 
 func TestDiscoveredEntryNeedsNoID(t *testing.T) {
