@@ -78,6 +78,9 @@ func withoutRename(object *PrivateEndpoint, e endpoint.EndpointSnapshot, err err
 	if !works || !errors.Is(err, endpoint.ErrMismatch) || !errors.As(err, &failure) {
 		return err
 	}
+	if strings.Contains(failure.Remedy, "may be in use") {
+		return err // somebody else's endpoint has taken the name
+	}
 	reworded := *failure
 	reworded.Remedy = "restore the earlier spec, or create a second object. Deleting or renaming this object deletes its working endpoint"
 	return &reworded

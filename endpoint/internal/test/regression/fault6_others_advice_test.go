@@ -107,6 +107,24 @@ func TestAdviceForASuccessorOffersNoAdoption(t *testing.T) {
 	}
 }
 
+// The successor differs only in its cluster, so only its network interface shows that it is not the caller's.
+func TestAdviceForASuccessorInTheSameSubnet(t *testing.T) {
+	t.Parallel()
+	bubble(t, "fleet and Reconcile", func(t *testing.T) {
+		w := newTestbed(t, simulator.Options{})
+		fleet := fleetOf(t, w.Spec)
+		finishSaved(t, w.process(), fleet)
+		state := w.reconciled(w.Spec, "")
+		w.disconnect(w.Spec)
+		neighbor, _ := w.another(simulator.Cluster{})
+		w.connect(neighbor)
+		fleet.LookNow()
+		finishSaved(t, w.process(), fleet)
+		wantText(t, fleet.Members()[0].Err, "because the existing endpoint may be in use"+callRelease)
+		wantText(t, w.untilError(w.Spec, state), "because the existing endpoint may be in use")
+	})
+}
+
 // Release would abandon the caller's own endpoint, and restoring its subnet is safe.
 func TestAdviceForTheCallersOwnEndpointOffersItsSubnet(t *testing.T) {
 	t.Parallel()
