@@ -3,6 +3,7 @@ package privatelink_test
 import (
 	"context"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -136,4 +138,27 @@ func TestHangingAzureCLIIsReportedAsATimeout(t *testing.T) {
 		err := listWith(t, simulator.ForTest(t, nil), hanging)
 		checkSignInError(t, err, privatelink.ErrTemporary, ": the Azure CLI timed out; check the Azure CLI's network connection")
 	})
+}
+
+func TestWholeChainGetsTheRemedyOfTheCode(t *testing.T) {
+	got := machine{
+		env:   map[string]string{"AZURE_CLIENT_ID": "client"},
+		tools: map[string]string{"az": "ERROR: AADSTS7000222: Expired." + suggestion + suggestedLogin},
+	}.signIn(t)
+	checkSignInError(t, got, privatelink.ErrAuthentication, "; the client secret has expired; create a new secret")
+	checkCommands(t, got)
+}
+
+func TestAzureCLICredentialWithoutTheAzureCLI(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("PATH", testhome.ToolPath(dir))
+	if runtime.GOOS == "windows" { // azidentity recognizes a missing tool only by the English message of Windows' own shell
+		testhome.FailingTool(t, dir, "az", "'az' is not recognized")
+	}
+	credential, err := azidentity.NewAzureCLICredential(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = listWith(t, simulator.ForTest(t, nil), credential)
+	checkSignInError(t, err, privatelink.ErrAuthentication, "; install the Azure CLI or add it to PATH, then run az login to sign in")
 }

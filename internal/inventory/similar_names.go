@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,7 +26,8 @@ func similarNames(names []string, typed string) string {
 		}
 		shared[name] = count
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return shared[b] - shared[a] })
+	// Of two names that share as many pairs, the shorter has fewer other letters.
+	slices.SortStableFunc(names, func(a, b string) int { return cmp.Or(shared[b]-shared[a], len(a)-len(b)) })
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListedNames], ", "), len(names)-maxListedNames)
 }
 

@@ -20,6 +20,9 @@ func TestSimilarNames(t *testing.T) {
 			t.Errorf("%s: got %s and %s, want %s, 19 other names and 101 more", typed, listed, rest, meant)
 		}
 	}
+	if got := similarNames(append(slices.Clone(names), "customer"), "custome"); !strings.HasPrefix(got, "customer, ") {
+		t.Errorf("got %s, want the shortest of the equally similar names first", got)
+	}
 	if got, want := similarNames(names[:20], ""), strings.Join(names[:20], ", "); got != want {
 		t.Errorf("got %s, want all 20 names", got)
 	}
