@@ -39,3 +39,21 @@ func TestChangeSinceTheAudit(t *testing.T) {
 		}
 	}
 }
+
+// The audit saw another service's endpoint under the name. A later target that cannot be parsed may be this service.
+func TestReusedNameNeedsProofAtTheLastCheck(t *testing.T) {
+	t.Parallel()
+	service := model.ServiceSnapshot{NodeGroup: model.NodeGroupID{Cluster: "1", ID: "2"}, ResourceID: servicePrefix + "one"}
+	registration := model.Connection{ID: "7", Status: model.StatusActive}
+	finding := audited{service: service, endpoint: model.EndpointSnapshot{Connection: registration}, reusedFor: servicePrefix + "two"}.judge()
+	finding.State = model.StateOtherService
+	for target, want := range map[string]string{servicePrefix + "two": "", "one": "the private endpoint has been re-created"} {
+		now := model.EndpointSnapshot{
+			ProvisioningState: privatelink.ProvisioningStateSucceeded, ServiceID: target,
+			ConnectionStatus: privatelink.ConnectionStatusApproved, Connection: registration,
+		}
+		if got := finding.Change(service, now); got != want {
+			t.Errorf("target %s: got %q, want %q", target, got, want)
+		}
+	}
+}
