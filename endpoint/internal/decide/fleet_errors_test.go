@@ -13,8 +13,12 @@ import (
 func TestCleanupReportsARegistrationWithoutID(t *testing.T) {
 	t.Parallel()
 	now := Situation{Recorded: "7", Endpoint: model.EndpointSnapshot{Connection: model.Connection{Status: model.StatusActive}}}
-	if action, err := CleaningUp().Decide(model.Spec{}, now); action != model.ActionNone || failure.CodeOf(err) != failure.CodeNotReady {
-		t.Errorf("got %s and %v, want no action and NotReady", action, err)
+	action, err := CleaningUp().Decide(model.Spec{}, now)
+	if action != model.ActionNone || failure.CodeOf(err) != failure.CodeNotReady {
+		t.Fatalf("got %s and %v, want no action and NotReady", action, err)
+	}
+	if want := "without the ID that a deletion requires"; !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want an error that contains %q", err, want)
 	}
 }
 

@@ -46,9 +46,7 @@ var operations = []operation{
 	}},
 	{"DeleteFindings without host names", cleanupOfHosts, func(w *world, _ []endpoint.Spec, begin func()) error {
 		begin()
-		if w.cloud.change != nil {
-			w.cloud.change = all(w.cloud.change, omit("host"))
-		}
+		w.cloud.change = all(w.cloud.change, omit("host"))
 		return w.cleanUp(w.Spec.NodeGroup.Cluster, nil)
 	}},
 	{"DeleteFindings of another cluster", cleanupOfNeighbor, func(w *world, _ []endpoint.Spec, begin func()) error {
@@ -63,7 +61,8 @@ var operations = []operation{
 	}},
 	{"Connect", replacement, func(w *world, specs []endpoint.Spec, begin func()) (err error) {
 		begin()
-		for _, w.Spec = range specs {
+		for _, spec := range specs {
+			w.Spec = spec
 			err = errors.Join(err, w.connect())
 		}
 		w.Spec = specs[0]

@@ -60,7 +60,7 @@ type spelling struct {
 }
 
 var spellings = []spelling{
-	{name: "none", harmless: true},
+	{name: "none", change: all(), harmless: true},
 
 	{name: "target in upper case", change: spell(azureTarget, strings.ToUpper), harmless: true},
 	{name: "target with a trailing slash", change: spell(azureTarget, suffix("/")), harmless: true},
