@@ -66,7 +66,7 @@ func (b *backoff) age(object client.Object) time.Duration {
 	return 0
 }
 
-// forget ends an object's error. Call it when the object no longer exists.
+// forget resets an object's backoff. Call it when the object makes progress or is deleted.
 func (b *backoff) forget(key types.NamespacedName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -36,7 +36,8 @@ func reportProgress(object *PrivateEndpoint, result endpoint.Reconciliation, wor
 	// An endpoint keeps working during a tag update, and a throttled or unconfirmed read proves nothing.
 	harmless := works || result.Action == endpoint.ActionConfirm && result.Looks < readsBeforeReplacement
 	ready := meta.FindStatusCondition(object.Status.Conditions, conditionReady)
-	if !harmless || ready == nil || failing && ready.Status != metav1.ConditionTrue {
+	keepCondition := harmless && ready != nil && (!failing || ready.Status == metav1.ConditionTrue)
+	if !keepCondition {
 		setCondition(object, conditionReady, metav1.ConditionFalse, reason, message)
 	}
 }

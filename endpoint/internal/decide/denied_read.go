@@ -34,6 +34,6 @@ func (d DeniedRead) ShowsGone() bool {
 	// A working registration can have a message (documented), so only a new message counts (assumed).
 	newMessage := c.Message != "" && !d.Recorded.HadMessage
 	broken := c.ID == d.Recorded.ID && (newMessage || c.Status == model.StatusDeleting)
-	unlisted := c.ID == "" && !c.LacksID()
+	unlisted := c.ID == "" && c.Status.Acceptable()
 	return unlisted || broken
 }

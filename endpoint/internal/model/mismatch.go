@@ -33,7 +33,7 @@ func (v Verdict) MismatchFor(caller Caller, op string, e EndpointSnapshot, owned
 // remedyNameTaken returns the remedy for a live endpoint that may be somebody else's. A fleet or a controller
 // later deletes whatever it adopts, so the remedy does not explain how to match the endpoint.
 func (v Verdict) remedyNameTaken(caller Caller, remedy failure.Advice) failure.Advice {
-	if len(v.OfService) == 0 { // the remedy for another target or region already ends with another name
+	if len(v.OfService) == 0 { // a wrong target or region keeps its own remedy
 		remedy = "check the spec. If it is correct, use another endpoint name"
 	}
 	remedy += ", because the existing endpoint may be in use"
