@@ -34,6 +34,7 @@ func TestTLSConfig(t *testing.T) {
 	const host = "tidb-1a2b3c4d.privatelink-19319608.abcdefghijkl.clusters.tidb-cloud.com"
 	for name, ca := range map[string]string{
 		"as downloaded": pem, "Windows": "\ufeff" + strings.ReplaceAll(pem, "\n", "\r\n"), "pasted": "  " + pem + " ",
+		"appended to a bundle": "# other certificates\n\ufeff" + pem,
 	} {
 		config, err := endpoint.TLSConfig(host, []byte(ca))
 		if err != nil {

@@ -194,3 +194,19 @@ func TestEndpointPortsAreOpenAtOnce(t *testing.T) {
 		call(t, http.DefaultClient, "POST", base+"reset", `{"endpoints":[{"name":"a"},{"name":"b"}]}`)
 	}
 }
+
+func TestStopReadsACertificateWithAByteOrderMark(t *testing.T) {
+	t.Parallel()
+	envFile, caFile := filepath.Join(t.TempDir(), "sim.env"), filepath.Join(t.TempDir(), "ca.pem")
+	serving(t, "-insecure-expose", "-env", envFile, "-ca", caFile) // with a token, -stop verifies the server
+	certificate, err := os.ReadFile(caFile)
+	if err == nil {
+		err = os.WriteFile(caFile, append([]byte("\ufeff"), certificate...), 0o600)
+	}
+	if err == nil {
+		err = runStop(t, "-env", envFile)
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
