@@ -62,10 +62,15 @@ type specTest struct {
 
 func newSpecTest(t *testing.T) specTest {
 	t.Helper()
-	s := specTest{script: newScript(t, simulator.Options{Backend: closingServer})}
+	s := withClient(newScript(t, simulator.Options{Backend: closingServer}))
 	s.play(`> ASG = api PUT /subscriptions/$SUB/resourceGroups/network/providers/Microsoft.Network/applicationSecurityGroups/db {"location":"eastus2"}
 > wait 1m
 `)
+	return s
+}
+
+func withClient(script *script) specTest {
+	s := specTest{script: script}
 	key := s.sim.Account().APIKey
 	options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: s.sim}}
 	credential, err := tidbcloud.NewCredential(key.Public, string(key.Private))

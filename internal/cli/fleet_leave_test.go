@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// handover is a fleet file with the endpoints orders and reports. An application is connected through reports,
+// which a Go fleet is about to take over.
+type handover struct {
+	specTest
+	application net.Conn
+	successor   endpoint.Fleet
+}
+
+func echoServer(context.Context, simulator.Destination) (net.Conn, error) {
+	client, server := net.Pipe()
+	go func() { _, _ = io.Copy(server, server) }()
+	return client, nil
+}
+
+func newHandover(t *testing.T) *handover {
+	t.Helper()
+	h := &handover{specTest: withClient(newScript(t, simulator.Options{Backend: echoServer}))}
+	h.writeEntries("{endpoint: orders}, {endpoint: reports}")
+	h.runJob("")
+	reports, err := h.client.Get(t.Context(), h.spec(), nil)
+	h.require(err)
+	address := net.JoinHostPort(reports.Endpoint.Snapshot().Connection.Host, "4000")
+	h.application, err = h.sim.Network(h.expand("$SUBNET")).DialContext(t.Context(), "tcp", address)
+	h.require(err)
+	t.Cleanup(func() { _ = h.application.Close() })
+	return h
+}
+
+func (h *handover) spec() endpoint.Spec {
+	subnet, err := privatelink.ParseSubnetID(h.expand("$SUBNET"))
+	h.require(err)
+	return endpoint.Spec{NodeGroup: endpoint.NodeGroupID{Cluster: h.expand("$CLUSTER")}, SubnetID: subnet, EndpointID: privatelink.PrivateEndpointID{Name: "reports"}}
+}
+
+func (h *handover) writeEntries(entries string) {
+	h.play("> file shop\n| name: shop\n| updateTags: true\n| defaults: {cluster: $CLUSTER, subscription: $SUB, resourceGroup: network, subnet: $SUBNET}\n| endpoints: [" + entries + "]\n")
+}
+
+// runJob runs the job of docs/fleets/ci.md with further flags, and then the Go fleet.
+func (h *handover) runJob(flags string) {
+	h.play("> must fleet -f $DIR/shop --prune --max-deletions 1 --yes " + flags + "\n> wait 1h\n")
+	for range 3 {
+		_, err := h.client.StepFleet(h.t.Context(), &h.successor, nil)
+		h.require(err)
+		h.play("> wait 1m\n")
+	}
+}
+
+// removeOwnershipTags sends the request of the manual's az command, which TestAzureCLI runs.
+func (h *handover) removeOwnershipTags() {
+	page, err := os.ReadFile(filepath.Join(testdata(h.t), "..", "..", "..", "docs", "fleets", "prune.md"))
+	h.require(err)
+	command := regexp.MustCompile(`az tag update --resource-id ENDPOINT_ID --operation (\w+) --tags (.+)`).FindStringSubmatch(string(page))
+	if command == nil {
+		h.t.Fatal("prune.md has no command that removes the ownership tags")
+	}
+	tags := map[string]string{}
+	for name := range strings.FieldsSeq(command[2]) {
+		tags[name] = ""
+	}
+	body, err := json.Marshal(map[string]any{"operation": command[1], "properties": map[string]any{"tags": tags}})
+	h.require(err)
+	h.play("> api PATCH <$SUB/network/reports>/providers/Microsoft.Resources/tags/default " + string(body) + "\n> wait 1m\n")
+}
+
+func (h *handover) isConnected() bool {
+	_ = h.application.SetDeadline(time.Now().Add(time.Minute))
+	_, err := h.application.Write([]byte{1})
+	if err == nil {
+		_, err = h.application.Read(make([]byte, 1))
+	}
+	return err == nil
+}
+
+// The steps are those of "Hand an endpoint to another tool" in docs/fleets/prune.md. The job runs after each one.
+func TestEndpointLeavesAFleetFile(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		removeTags bool
+		jobFlags   string
+		kept       bool
+	}{
+		"as documented":      {removeTags: true, kept: true},
+		"without step 1":     {},
+		"a job with --adopt": {removeTags: true, jobFlags: "--adopt"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				h := newHandover(t)
+				if test.removeTags {
+					h.removeOwnershipTags()
+				}
+				h.runJob(test.jobFlags)
+				h.require(h.successor.Set(h.spec()))
+				h.runJob(test.jobFlags)
+				if member, _ := h.successor.Member(h.spec().ID()); !member.Ready || !h.isConnected() {
+					t.Fatalf("before step 3, want a ready member and a working connection, got %+v", member)
+				}
+
+				h.writeEntries("{endpoint: orders}")
+				preview := h.play("> fleet -f $DIR/shop --prune --max-deletions 1 --dry-run\n")
+				if listed := strings.Contains(preview, "reports"); listed == test.kept {
+					t.Errorf("the preview must list the endpoint only if the job deletes it:\n%s", preview)
+				}
+				h.runJob(test.jobFlags)
+				if got := h.isConnected(); got != test.kept {
+					t.Errorf("the connection works: got %t, want %t", got, test.kept)
+				}
+			})
+		})
+	}
+}
