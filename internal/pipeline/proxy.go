@@ -14,7 +14,7 @@ import (
 func RemedyNetwork(usual failure.Advice) failure.Advice {
 	name := "HTTPS_PROXY"
 	if os.Getenv(name) == "" {
-		name = "https_proxy" // Go reads it only in this case (documented in net/http)
+		name = "https_proxy" // Go reads it only if HTTPS_PROXY is empty (documented in net/http)
 	}
 	if isProxyURL(os.Getenv(name)) {
 		return usual
