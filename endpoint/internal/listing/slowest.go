@@ -7,22 +7,22 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
-// delay is the failed read that has taken longest. If the context ends, that read has used up the time. The last
-// read may only have been cut short, and the first outage may have been brief.
-type delay struct {
+// slowestFailure is the failed read that has taken longest. If the context ends, that read is reported as the cause,
+// because the first outage may have been brief, and the last read may only have been cut short.
+type slowestFailure struct {
 	err  error
 	took time.Duration
 }
 
 // record considers a read that began at start and has just returned err, which may be nil.
-func (d *delay) record(start time.Time, err error) {
-	if took := time.Since(start); delays(err) && (d.err == nil || took > d.took) {
-		d.err, d.took = err, took
+func (s *slowestFailure) record(start time.Time, err error) {
+	if took := time.Since(start); canUseUpTime(err) && (s.err == nil || took > s.took) {
+		s.err, s.took = err, took
 	}
 }
 
-// delays reports whether err is an outage, throttling or the end of the context.
-func delays(err error) bool {
+// canUseUpTime reports whether err is an outage, throttling or the end of the context.
+func canUseUpTime(err error) bool {
 	return errors.Is(err, failure.ErrTemporary) || errors.Is(err, failure.ErrRateLimited) || errors.Is(err, failure.ErrInterrupted)
 }
 
