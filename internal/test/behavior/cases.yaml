@@ -198,6 +198,7 @@ cli:
       - connect orders
       - connect orders --tag team=other --update-tags
       - connect waiting --subnet app/back
+      - connection-string orders --format dotnet
       - connection-string orders --format go
       - connection-string orders --format jdbc --user app
       - disconnect missing --yes
