@@ -19,7 +19,8 @@ func (r *Run) PlanEntries(ctx context.Context) []Item {
 	items := pending(entries)
 	for result := range r.planAll(ctx, specsOf(items)) {
 		item := items[result.Index]
-		if item.Err = result.Err; result.Err != nil {
+		if result.Err != nil {
+			item.fail(result.Err)
 			continue
 		}
 		item.Plan = result.Plan
