@@ -32,18 +32,16 @@ type FindClusterOptions struct {
 // project has no match does FindCluster search the other projects that the API key can read.
 //
 // If there is no such cluster, the error matches [ErrNotFound]. If several clusters have the name and none takes
-// precedence, the error lists their IDs and matches [ErrInvalidArgument].
+// precedence, the error lists their IDs and matches [ErrInvalidArgument]. If an outage hides the other projects,
+// the error matches [ErrTemporary] instead of ErrNotFound.
 func (c *Client) FindCluster(ctx context.Context, idOrName string, _ *FindClusterOptions) (_ tidbcloud.Cluster, err error) {
 	ctx, end := c.engine.StartSpan(ctx, "Client.FindCluster")
 	defer end(&err)
 	var skipped error
 	organization := inventory.Organization{TiDB: c.TiDB(), Skipped: func(err error) { skipped = err }}
 	cluster, err := organization.FindCluster(ctx, idOrName)
-	switch {
-	case err == nil || skipped == nil:
+	if err == nil || skipped == nil || errors.Is(err, ErrTemporary) {
 		return cluster, err
-	case errors.Is(skipped, ErrTemporary): // the cluster may exist
-		return cluster, errs.Wrap("find cluster", idOrName, skipped)
 	}
 	return cluster, errs.WithNote(err, skipped.Error())
 }
