@@ -32,6 +32,7 @@ func (r *Run) PlanEntries(ctx context.Context) []Item {
 	}
 	r.readFailed(ctx, entries)
 	unread := r.readOmitted(ctx, entries)
+	var withoutTags []string
 	for i := range entries {
 		item := &entries[i]
 		item.Owner, item.JoinedGroups = r.members[i].Owner(), r.members[i].Existing.ApplicationSecurityGroupIDs
@@ -44,7 +45,11 @@ func (r *Run) PlanEntries(ctx context.Context) []Item {
 		if item.Endpoint.ProvisioningState != "" {
 			item.TagChanges = tagChanges(r.members[i].Existing.Tags, item.Tags)
 		}
+		if item.Err == nil && unread[i] != nil {
+			withoutTags = append(withoutTags, item.Spec.EndpointID.Name)
+		}
 	}
+	r.warnOf(withoutTags, "the tags could not be read, so the plan may omit the owner or show wrong tag changes")
 	return entries
 }
 
