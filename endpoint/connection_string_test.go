@@ -1,7 +1,9 @@
 package endpoint_test
 
 import (
+	"bytes"
 	"crypto/tls"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"strings"
@@ -30,11 +32,13 @@ func TestConnectionStringPort(t *testing.T) {
 func TestTLSConfig(t *testing.T) {
 	t.Parallel()
 	authority := simulator.NewAuthority()
-	pem := string(authority.PEM())
+	text := string(authority.PEM())
 	const host = "tidb-1a2b3c4d.privatelink-19319608.abcdefghijkl.clusters.tidb-cloud.com"
 	for name, ca := range map[string]string{
-		"as downloaded": pem, "Windows": "\ufeff" + strings.ReplaceAll(pem, "\n", "\r\n"), "pasted": "  " + pem + " ",
-		"appended to a bundle": "# other certificates\n\ufeff" + pem,
+		"as downloaded": text, "Windows": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"), "pasted": "  " + text + " ",
+		"appended to a bundle":        "# other certificates\n\ufeff" + text,
+		"joined without a line break": strings.TrimSpace(text) + text,
+		"UTF-16":                      "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
 	} {
 		config, err := endpoint.TLSConfig(host, []byte(ca))
 		if err != nil {
@@ -46,10 +50,28 @@ func TestTLSConfig(t *testing.T) {
 		}
 	}
 	for name, test := range map[string]struct{ host, ca string }{
-		"no certificate": {host, ""}, "its file name": {host, "ca.pem"}, "no host": {"", pem}, "with a port": {host + ":4000", pem},
+		"no certificate": {host, ""}, "its file name": {host, "ca.pem"}, "no host": {"", text}, "with a port": {host + ":4000", text},
 	} {
 		if config, err := endpoint.TLSConfig(test.host, []byte(test.ca)); config != nil || !errors.Is(err, endpoint.ErrInvalidArgument) {
 			t.Errorf("%s: %v, %v", name, config, err)
+		}
+	}
+}
+
+func TestTLSConfigReportsWhyTheCAIsUnusable(t *testing.T) {
+	t.Parallel()
+	block, _ := pem.Decode(simulator.NewAuthority().PEM())
+	// The serial number follows the version, its own tag and its length.
+	version := []byte{0xa0, 3, 2, 1, 2}
+	negative := bytes.Clone(block.Bytes)
+	negative[bytes.Index(negative, version)+len(version)+2] = 0x80
+	for want, content := range map[string][]byte{
+		"Go rejects its certificate (x509: negative serial number)": negative,
+		"it contains no certificate in PEM format":                  []byte("another kind of file"),
+	} {
+		_, err := endpoint.TLSConfig("db.example", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: content}))
+		if !errors.Is(err, endpoint.ErrInvalidArgument) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }

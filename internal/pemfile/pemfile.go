@@ -1,0 +1,50 @@
+// Package pemfile reads files of CA certificates as users save and join them.
+package pemfile
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/asn1"
+	"encoding/pem"
+	"regexp"
+	"slices"
+	"unicode"
+)
+
+// joinedEnd matches the end of a block that has more text on the same line.
+var joinedEnd = regexp.MustCompile(`(-----END [A-Z0-9 ]+-----)[ \t]*(\S)`)
+
+// Normalize returns data in UTF-8 or UTF-16 as text that encoding/pem can read. It also accepts files
+// that were joined although their encodings differ, or although one lacks its final line break.
+func Normalize(data []byte) []byte {
+	ascii := slices.DeleteFunc(slices.Clone(data), func(b byte) bool { return b == 0 || b > unicode.MaxASCII })
+	return joinedEnd.ReplaceAll(bytes.TrimSpace(ascii), []byte("$1\n$2"))
+}
+
+// ParseError returns Go's reason for rejecting a certificate in normalized text, or nil if it rejects none.
+// [x509.CertPool.AppendCertsFromPEM] silently skips such a certificate, although other programs may accept it.
+func ParseError(text []byte) error {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if !isCertificate(block) {
+			continue
+		}
+		if _, err := x509.ParseCertificate(block.Bytes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isCertificate reports whether block has the label and the three parts of a certificate. The label is not enough,
+// because Windows's certutil -encode gives it to any file, such as a PKCS #7 chain.
+func isCertificate(block *pem.Block) bool {
+	if block.Type != "CERTIFICATE" {
+		return false
+	}
+	var parts struct {
+		Contents, Algorithm asn1.RawValue
+		Signature           asn1.BitString
+	}
+	_, err := asn1.Unmarshal(block.Bytes, &parts)
+	return err == nil
+}
