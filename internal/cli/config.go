@@ -83,11 +83,14 @@ func getSetting(a *base.App) *cobra.Command {
 			if err := profiles.CheckSetting(args[0]); err != nil {
 				return err
 			}
-			profile, err := a.Profile()
+			if _, err := a.Profile(); err != nil {
+				return err
+			}
+			all, err := profilesToShow(a)
 			if err != nil {
 				return err
 			}
-			value, ok := profile[args[0]]
+			value, ok := all[a.ProfileName()][args[0]]
 			if !ok {
 				return failure.Mark(endpoint.CodeNotFound, fmt.Errorf("%s is not set in profile %q", args[0], a.ProfileName()))
 			}
@@ -113,7 +116,7 @@ func listProfiles(a *base.App) *cobra.Command {
 		Long: "List the saved profiles, and show which one is selected.", Example: base.ExampleText([]string{"config profiles"}),
 		RunE: func(*cobra.Command, []string) error {
 			a.Started = true
-			all, err := profiles.Read(a.Profiles)
+			all, err := profilesToShow(a)
 			if err != nil {
 				return err
 			}
@@ -140,7 +143,7 @@ func local(a *base.App, c *cobra.Command, do func(args []string) error) *cobra.C
 		if err := do(args); err != nil {
 			return err
 		}
-		all, err := profiles.Read(a.Profiles)
+		all, err := profilesToShow(a)
 		if err != nil {
 			return err
 		}
@@ -156,4 +159,16 @@ func local(a *base.App, c *cobra.Command, do func(args []string) error) *cobra.C
 		return a.Print(d.Tabulate(rows))
 	}
 	return c
+}
+
+// profilesToShow reads the profiles. It warns if they are inaccessible, which would look as if none were saved.
+func profilesToShow(a *base.App) (profiles.Set, error) {
+	doc, err := profiles.ReadDocument(a.Profiles)
+	if err != nil {
+		return nil, err
+	}
+	if doc.Inaccessible != nil {
+		a.Warn(fmt.Sprintf("no profiles were read: %v", doc.Inaccessible))
+	}
+	return doc.Profiles, nil
 }

@@ -30,6 +30,8 @@ type Document struct {
 	crlf     bool
 	More     bool // the file has more YAML documents, which are ignored
 	Profiles Set
+	// Inaccessible is the reason why Profiles is empty although the user may have saved some, or else nil.
+	Inaccessible error
 }
 
 // Read reads the profiles file. A missing file has no profiles.
@@ -43,8 +45,13 @@ func Read(file string) (Set, error) {
 
 // ReadDocument parses the profiles file. A missing or inaccessible file has no profiles.
 func ReadDocument(file string) (*Document, error) {
-	// Services and containers often have a home directory such as /dev/null, or another user's.
-	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, fs.ErrPermission) {
+	// Services and containers often have no home directory, one such as /dev/null, or another user's.
+	switch _, err := os.Stat(file); {
+	case file == "":
+		return inaccessible(errNoDirectory)
+	case errors.Is(err, fs.ErrPermission):
+		return inaccessible(fmt.Errorf("%w; check that HOME is set to your own directory", err))
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR):
 		return parseProfiles(nil)
 	}
 	var doc *Document
@@ -59,6 +66,16 @@ func ReadDocument(file string) (*Document, error) {
 	if err != nil {
 		return nil, problem.Usagef("cannot read profiles from %s: %w; fix or delete the file", file, err)
 	}
+	return doc, nil
+}
+
+// inaccessible returns a document without profiles, and records the reason.
+func inaccessible(reason error) (*Document, error) {
+	doc, err := parseProfiles(nil)
+	if err != nil {
+		return nil, err
+	}
+	doc.Inaccessible = reason
 	return doc, nil
 }
 
