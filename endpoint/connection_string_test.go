@@ -60,18 +60,29 @@ func TestTLSConfig(t *testing.T) {
 
 func TestTLSConfigReportsWhyTheCAIsUnusable(t *testing.T) {
 	t.Parallel()
-	block, _ := pem.Decode(simulator.NewAuthority().PEM())
-	// The serial number follows the version, its own tag and its length.
-	version := []byte{0xa0, 3, 2, 1, 2}
-	negative := bytes.Clone(block.Bytes)
-	negative[bytes.Index(negative, version)+len(version)+2] = 0x80
 	for want, content := range map[string][]byte{
-		"Go rejects its certificate (x509: negative serial number)": negative,
-		"it contains no certificate in PEM format":                  []byte("another kind of file"),
+		"Go rejects its certificate (x509: negative serial number, which GODEBUG=x509negativeserial=1 allows)": withNegativeSerialNumber(),
+		"it contains no certificate in PEM format":                                                             []byte("another kind of file"),
 	} {
 		_, err := endpoint.TLSConfig("db.example", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: content}))
 		if !errors.Is(err, endpoint.ErrInvalidArgument) || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+}
+
+func TestGODEBUGAllowsANegativeSerialNumber(t *testing.T) {
+	t.Setenv("GODEBUG", "x509negativeserial=1")
+	if _, err := endpoint.TLSConfig("db.example", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: withNegativeSerialNumber()})); err != nil {
+		t.Error(err)
+	}
+}
+
+// withNegativeSerialNumber returns a certificate in DER format.
+func withNegativeSerialNumber() []byte {
+	block, _ := pem.Decode(simulator.NewAuthority().PEM())
+	// The serial number follows the version, its own tag and its length.
+	version := []byte{0xa0, 3, 2, 1, 2}
+	block.Bytes[bytes.Index(block.Bytes, version)+len(version)+2] = 0x80
+	return block.Bytes
 }

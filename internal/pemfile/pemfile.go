@@ -6,13 +6,15 @@ import (
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/pem"
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"unicode"
 )
 
 // joinedEnd matches the end of a block that has more text on the same line.
-var joinedEnd = regexp.MustCompile(`(-----END [A-Z0-9 ]+-----)[ \t]*(\S)`)
+var joinedEnd = regexp.MustCompile(`(-----END [A-Z0-9 ]+-----)[ \t\r]*(\S)`)
 
 // Normalize returns data in UTF-8 or UTF-16 as text that encoding/pem can read. It also accepts files
 // that were joined although their encodings differ, or although one lacks its final line break.
@@ -28,7 +30,11 @@ func ParseError(text []byte) error {
 		if !isCertificate(block) {
 			continue
 		}
-		if _, err := x509.ParseCertificate(block.Bytes); err != nil {
+		switch _, err := x509.ParseCertificate(block.Bytes); {
+		case err == nil:
+		case strings.Contains(err.Error(), "negative serial number"): // the error has no type
+			return fmt.Errorf("%w, which GODEBUG=x509negativeserial=1 allows", err)
+		default:
 			return err
 		}
 	}

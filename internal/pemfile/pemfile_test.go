@@ -32,6 +32,7 @@ func TestNormalizeSeparatesJoinedFiles(t *testing.T) {
 	}{
 		"line break":        {unended + "\r\n" + second, []string{"a", "b"}},
 		"no line break":     {unended + second, []string{"a", "b"}},
+		"carriage return":   {unended + "\r" + second, []string{"a", "b"}},
 		"three files":       {unended + unended + second, []string{"a", "a", "b"}},
 		"trailing space":    {unended + " " + second, []string{"a", "b"}},
 		"byte order mark":   {unended + "\ufeff" + second, []string{"a", "b"}},
