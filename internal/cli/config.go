@@ -86,7 +86,7 @@ func getSetting(a *base.App) *cobra.Command {
 			if _, err := a.Profile(); err != nil {
 				return err
 			}
-			all, err := profilesToShow(a)
+			all, err := a.AllProfiles()
 			if err != nil {
 				return err
 			}
@@ -116,7 +116,7 @@ func listProfiles(a *base.App) *cobra.Command {
 		Long: "List the saved profiles, and show which one is selected.", Example: base.ExampleText([]string{"config profiles"}),
 		RunE: func(*cobra.Command, []string) error {
 			a.Started = true
-			all, err := profilesToShow(a)
+			all, err := a.AllProfiles()
 			if err != nil {
 				return err
 			}
@@ -143,7 +143,7 @@ func local(a *base.App, c *cobra.Command, do func(args []string) error) *cobra.C
 		if err := do(args); err != nil {
 			return err
 		}
-		all, err := profilesToShow(a)
+		all, err := a.AllProfiles()
 		if err != nil {
 			return err
 		}
@@ -159,16 +159,4 @@ func local(a *base.App, c *cobra.Command, do func(args []string) error) *cobra.C
 		return a.Print(d.Tabulate(rows))
 	}
 	return c
-}
-
-// profilesToShow reads the profiles. It warns if they are inaccessible, which would look as if none were saved.
-func profilesToShow(a *base.App) (profiles.Set, error) {
-	doc, err := profiles.ReadDocument(a.Profiles)
-	if err != nil {
-		return nil, err
-	}
-	if doc.Inaccessible != nil {
-		a.Warn(fmt.Sprintf("no profiles were read: %v", doc.Inaccessible))
-	}
-	return doc.Profiles, nil
 }
