@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -148,6 +149,30 @@ func TestInterruptedFirstReadHasAReadError(t *testing.T) {
 			_, err := w.Client.StepFleet(ctx, &fleet, nil)
 			if got := endpoint.StateOf(endpoint.ServiceSnapshot{}, fleet.Members()[0].Endpoint); got != endpoint.StateUnknown || !errors.Is(err, context.Canceled) {
 				t.Errorf("%s: got %s and %v, want Unknown and the cancellation", path, got, err)
+			}
+		})
+	}
+}
+
+// Only as many members as the concurrency allows send a request before the pause.
+func TestMembersBehindAPauseHaveAReadError(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"/subscriptions/**", "privateLinkService"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := fixture.New(t, fixture.Options{})
+			var fleet endpoint.Fleet
+			for i := range 20 {
+				spec := w.Spec
+				spec.EndpointID.Name += strconv.Itoa(i)
+				fixture.Check(t, fleet.Set(spec))
+			}
+			fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Path: path, Status: http.StatusTooManyRequests, RetryAfter: 5 * time.Minute, Times: -1}))
+			_, err := w.Client.StepFleet(t.Context(), &fleet, &endpoint.StepFleetOptions{Concurrency: 1})
+			fixture.Check(t, err)
+			for _, m := range fleet.Members() {
+				if m.Endpoint.ReadError != endpoint.CodeRateLimited {
+					t.Errorf("%s: %s has the read error %q, want RateLimited", path, m.Spec.EndpointID.Name, m.Endpoint.ReadError)
+				}
 			}
 		})
 	}

@@ -10,11 +10,12 @@ import (
 )
 
 // A snapshot that is empty because a read has failed must have a ReadError. Otherwise, callers and later
-// decisions would take it for proof that the endpoint is missing.
+// decisions would take it for proof that the endpoint is missing. A run has two snapshots: that of its endpoint,
+// and [Run.Inherited], which stands in for it until the first read has succeeded.
 
-// markUnread sets the ReadError of the run's endpoint if one cloud's part is empty, and that cloud's error does
-// not prove that anything is missing.
-func (r *Run) markUnread(tidbErr, azureErr error) {
+// markEndpoint sets the ReadError of the run's endpoint if one cloud's part is empty after an inconclusive 404.
+// A read of Azure returns no error for a 404 that proves that the private endpoint is missing.
+func (r *Run) markEndpoint(tidbErr, azureErr error) {
 	e := r.endpoint.Snapshot()
 	azureUnread := e.ProvisioningState == "" && errs.NotShown(azureErr)
 	tidbUnread := e.Connection == model.Connection{} && tidbErr != nil && !errors.Is(tidbErr, failure.ErrNotFound)
@@ -31,11 +32,11 @@ func (r *Run) noteFirstRead(ctx context.Context, err error) {
 	if failed := errs.RequestFailed(err) || errs.NotShown(err) || ctx.Err() != nil; !failed {
 		err = nil
 	}
-	r.NoteReadError(err)
+	r.MarkInherited(err)
 }
 
-// NoteReadError sets the ReadError of [Run.Inherited] if no earlier run has seen the endpoint. A nil err clears it.
-func (r *Run) NoteReadError(err error) {
+// MarkInherited sets the ReadError of [Run.Inherited] if no earlier run has seen the endpoint. A nil err clears it.
+func (r *Run) MarkInherited(err error) {
 	if r.last.Empty() {
 		r.last.ReadError = failure.CodeOf(err)
 	}

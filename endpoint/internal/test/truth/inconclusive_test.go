@@ -36,7 +36,8 @@ var inconclusive = map[string]simulator.Fault{
 	"InvalidResourceType":  {Cloud: "azure", Status: http.StatusNotFound, Code: "InvalidResourceType"},
 }
 
-// withoutSnapshot lists the calls that return neither a snapshot nor a state of a working endpoint.
+// withoutSnapshot lists the calls that return neither a snapshot nor a state of a working endpoint. The
+// calls "NewPlan" and "Plan.Apply deletion" delete the whole fleet, and a deletion has no state.
 var withoutSnapshot = []string{
 	"Client.Audit", "Client.DeleteFindings", "Client.Disconnect", "Client.FindCluster", "Client.Service",
 	"Endpoint.Delete", "Endpoint.Reject", "Endpoint.Unregister", "Endpoint.Unregister NoWait",
