@@ -84,7 +84,9 @@ const (
 	AzureRolePrivateEndpointDeployer AzureRole = "Private Endpoint Deployer"
 )
 
-// PossibleAzureRoles returns the roles that exist from the start.
+// PossibleAzureRoles returns the roles that exist from the start and cannot be redefined.
+// Azure's built-in role "Private DNS Zone Contributor" also exists, but a custom role with that
+// name replaces it.
 func PossibleAzureRoles() []AzureRole {
 	return []AzureRole{AzureRoleOwner, AzureRoleContributor, AzureRoleReader, AzureRoleNetworkContributor, AzureRolePrivateEndpointDeployer}
 }
@@ -93,7 +95,7 @@ func PossibleAzureRoles() []AzureRole {
 // the actions that match one of actions and none of notActions, such as
 // Microsoft.Network/privateEndpoints/delete or Microsoft.Network/*/read: * matches any text,
 // and case does not count. What it does not allow is refused with 403 AuthorizationFailed. The
-// error is a [*CommandError] if the role exists from the start or an action is malformed.
+// error is a [*CommandError] if the role is one of [PossibleAzureRoles] or an action is malformed.
 func (s *Simulator) DefineAzureRole(role AzureRole, actions, notActions []string) error {
 	return s.do("DefineAzureRole", world.DefineRoleArguments{Role: entra.AzureRole(role), Actions: slices.Clone(actions), NotActions: slices.Clone(notActions)})
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/icholy/digest"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
 // status returns the status of the reply to a GET with this authorization.
@@ -595,5 +596,23 @@ func TestAppService(t *testing.T) {
 				opens(t, sim, token.Value)
 			}
 		})
+	}
+}
+
+func TestCustomRoleReplacesDNSZoneContributor(t *testing.T) {
+	t.Parallel()
+	const role = "Private DNS Zone Contributor"
+	w := simtest.With(t, &simulator.Options{})
+	createZone := func(name string) int {
+		status, _, _ := w.ARM("PUT", w.Net+"/privateDnsZones/"+name+"?api-version=2024-06-01", `{"location":"global"}`)
+		return status
+	}
+	succeed(t, w.Sim.AssignRole(w.Sim.Account().SubscriptionID, role))
+	if status := createZone("a.example"); status != 202 {
+		t.Errorf("with the built-in role, creating a zone returned %d, want 202", status)
+	}
+	succeed(t, w.Sim.DefineAzureRole(role, []string{"*/read"}, nil))
+	if status := createZone("b.example"); status != 403 {
+		t.Errorf("with the custom role, creating a zone returned %d, want 403", status)
 	}
 }

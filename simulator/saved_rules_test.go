@@ -84,3 +84,28 @@ func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
 		t.Errorf("the deployment is %s and has kept %q, want Canceled and the DNS zone", got, kept)
 	}
 }
+
+// Each state file is the result of the transcript with its name in release bbe6b6ae, and each wanted
+// text is from that release's response. The transcript shows how the same requests behave today.
+func TestRulesKeepSavedResults(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ path, want string }{
+		"dns_role": {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			file, err := os.ReadFile("testdata/bbe6b6ae/" + name + ".json")
+			succeed(t, err)
+			state := string(file)
+			for _, when := range []string{"loaded", "saved and loaded again"} {
+				sim, err := loadText(state)
+				succeed(t, err)
+				path := "/subscriptions/" + sim.Account().SubscriptionID + "/resourceGroups/network" + test.path + "?api-version=2025-09-01"
+				if _, got := newCaller(t, sim).call(http.MethodGet, path, ""); !strings.Contains(got, test.want) {
+					t.Errorf("%s: the response is %s, want it to contain %s", when, got, test.want)
+				}
+				state = saved(t, sim)
+			}
+		})
+	}
+}

@@ -20,6 +20,10 @@ func TestMatches(t *testing.T) {
 // TestAllows: what a role does not have, and what it takes away.
 func TestAllows(t *testing.T) {
 	t.Parallel()
+	builtIn := map[AzureRole]Permission{}
+	for _, r := range predefinedRoles {
+		builtIn[r.name] = r.Permission
+	}
 	keeper := Permission{[]string{"Microsoft.Network/*"}, []string{"*/DELETE"}}
 	for _, test := range []struct {
 		granted   Permission

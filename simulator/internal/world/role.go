@@ -2,8 +2,6 @@ package world
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/backdoor"
@@ -16,7 +14,7 @@ func (s *State) defineRole(role entra.AzureRole, actions, notActions []string) e
 	if strings.TrimSpace(string(role)) == "" {
 		return backdoor.Invalid("the role has no name", "pass a role name")
 	}
-	if slices.Contains(entra.PossibleAzureRoles(), role) {
+	if s.entra.IsReserved(role) {
 		return backdoor.Conflict(fmt.Sprintf("the role %q is built in and cannot be changed", role), "pass another name")
 	}
 	granted := entra.Permission{Actions: []string{}, NotActions: []string{}}
@@ -40,6 +38,5 @@ func (s *State) checkAzureRole(role entra.AzureRole) error {
 	if _, known := s.entra.PermissionOf(role); role == "" || known {
 		return nil
 	}
-	roles := append(entra.PossibleAzureRoles(), slices.Sorted(maps.Keys(s.entra.CustomRoles))...)
-	return backdoor.Invalid(fmt.Sprintf("role %q is not one of %q", role, roles), `pass one of these roles or "" for no role, or define the role with DefineAzureRole`)
+	return backdoor.Invalid(fmt.Sprintf("role %q is not one of %q", role, s.entra.Roles()), `pass one of these roles or "" for no role, or define the role with DefineAzureRole`)
 }

@@ -117,23 +117,9 @@ func within(scope, other string) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// builtIn are the names of the definitions of roles that are built into Azure (documented).
-var builtIn = map[entra.AzureRole]string{
-	entra.Owner:              "8e3af657-a8ff-443c-a75c-2fe8c4bcb635",
-	entra.Contributor:        "b24988ac-6180-42a0-ab88-20f7382dd24c",
-	entra.Reader:             "acdd72a7-3385-48ef-bd42-f606fba81ae7",
-	entra.NetworkContributor: "4d97b98b-1d4f-4787-a291-c67834d212e7",
-}
-
-// IsBuiltIn reports whether a role is built into Azure.
-func IsBuiltIn(role entra.AzureRole) bool { return builtIn[role] != "" }
-
-// NameOf returns the GUID of a role's definition. If no request has defined the role, the GUID
-// is derived from its name.
+// NameOf returns the GUID of a custom role's definition. If no request has defined the role, the
+// GUID is derived from its name.
 func (s *Set) NameOf(role entra.AzureRole) string {
-	if name := builtIn[role]; name != "" {
-		return name
-	}
 	for _, d := range s.defined {
 		if d.Role == role {
 			return d.Name
