@@ -90,7 +90,8 @@ func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
 func TestRulesKeepSavedResults(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ path, want string }{
-		"dns_role": {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
+		"dns_role":        {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
+		"empty_group_ids": {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
