@@ -77,3 +77,16 @@ func TestDeployment(t *testing.T) {
 		})
 	}
 }
+
+func TestFailedRecordSetHasItsError(t *testing.T) {
+	t.Parallel()
+	const (
+		zone   = `{"type":"Microsoft.Network/privateDnsZones","apiVersion":"2020-06-01","name":"db.example","location":"global"}`
+		record = `{"type":"Microsoft.Network/privateDnsZones/A","apiVersion":"2020-06-01","name":"db.example/a","dependsOn":["db.example"],
+			"properties":{"ttl":60,"aRecords":[{"ipv4Address":"10.0.0.300"}]}}`
+	)
+	world().Run(t, []armtest.Step{
+		{Do: "PUT " + deployment, Body: sent(resources(zone, record), ``), Status: 201},
+		{Do: "GET " + deployment, Status: 200, Wait: ended, Shows: map[string]string{"properties.error.details.0.code": `"BadRequest"`}, Lacks: `"message":""`},
+	})
+}
