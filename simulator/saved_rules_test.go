@@ -90,8 +90,9 @@ func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
 func TestRulesKeepSavedResults(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ path, want string }{
-		"dns_role":        {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
-		"empty_group_ids": {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
+		"dns_role":                {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
+		"empty_group_ids":         {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
+		"template_allowed_values": {"/providers/Microsoft.Resources/deployments/d", `not part of the allowed`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

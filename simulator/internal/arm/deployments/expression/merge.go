@@ -80,12 +80,15 @@ func (e *Evaluator) newSpellings() spellings {
 	return spellings{}
 }
 
-// identity returns a string that is the same for equal values, whatever their property order.
+// Identity returns a string that is the same for equal values, whatever their property order.
+func Identity(v any) string { return string(appendIdentity(nil, v)) }
+
+// identity is like [Identity], but the order of properties counts in older state files.
 func (e *Evaluator) identity(v any) string {
 	if e.Legacy {
 		return encode(v)
 	}
-	return string(appendIdentity(nil, v))
+	return Identity(v)
 }
 
 func appendIdentity(out []byte, v any) []byte {
