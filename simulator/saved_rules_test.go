@@ -93,6 +93,7 @@ func TestRulesKeepSavedResults(t *testing.T) {
 		"dns_role":                {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
 		"empty_group_ids":         {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
 		"template_allowed_values": {"/providers/Microsoft.Resources/deployments/d", `not part of the allowed`},
+		"template_types":          {"/providers/Microsoft.Resources/deployments/d", `"p":{"type":"String","value":"test"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -27,9 +27,10 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 	shown := map[string]outputWire{}
 	for _, name := range slices.Sorted(maps.Keys(t.outputs)) {
 		o := t.outputs[name]
+		typ := t.scope.constraints(t.scope.types.Output(name), o.Ref).Name
 		wanted, value, err := o.evaluate(t.scope)
 		if err == nil {
-			err = t.scope.checkOutputType(o, value)
+			err = t.scope.checkOutputType(typ, value)
 		}
 		switch {
 		case errors.Is(err, expression.ErrLater) && !t.scope.deployed && !t.scope.legacy:
@@ -44,10 +45,7 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		case !wanted:
 			continue
 		}
-		w := outputWire{Type: o.Type, Value: value, whole: value}
-		if o.Ref != "" {
-			w.Type = t.scope.typeOf(declaredParameter{Ref: o.Ref})
-		}
+		w := outputWire{Type: typ, Value: value, whole: value}
 		if w.Type != "" {
 			w.Type = strings.ToUpper(w.Type[:1]) + w.Type[1:] // recorded
 		}

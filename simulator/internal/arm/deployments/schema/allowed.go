@@ -14,8 +14,8 @@ type AllowedValues struct {
 	texts, identities map[string]bool
 }
 
-// NewAllowedValues returns the values of a list. Any other value has none.
-func NewAllowedValues(list any) *AllowedValues {
+// newAllowedValues returns the values of a list. Any other value has none.
+func newAllowedValues(list any) *AllowedValues {
 	values, _ := list.([]any)
 	a := &AllowedValues{texts: map[string]bool{}, identities: map[string]bool{}}
 	for _, v := range values {

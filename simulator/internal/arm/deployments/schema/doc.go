@@ -1,3 +1,3 @@
-// Package schema reads what a deployment template declares about the values of its parameters and
-// outputs.
+// Package schema reads the types that a deployment template declares for its parameters and
+// outputs, including the user-defined types that Bicep compiles to definitions and $ref.
 package schema
