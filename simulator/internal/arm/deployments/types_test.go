@@ -123,3 +123,24 @@ func TestSharedTypesAreReadOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestSecureUnionStaysOutOfErrors(t *testing.T) {
+	t.Parallel()
+	const template = `{"definitions":{"login":{"type":"secureObject","discriminator":{"propertyName":"kind","mapping":{"a":{"type":"object"}}}}},
+		"parameters":{"p":{"$ref":"#/definitions/login"}},"resources":[{"type":"Microsoft.Network/virtualNetworks","apiVersion":"2023-04-01",
+		"name":"v","location":"eastus2","properties":{"addressSpace":{"addressPrefixes":["[parameters('p').pin]"]}}}]}`
+	world().Run(t, []armtest.Step{
+		{Do: "PUT " + deployment, Body: sent(template, `"p":{"value":{"kind":"a","pin":"hush-hush"}}`), Status: 201},
+		{Do: "GET " + deployment, Status: 200, Wait: ended, Has: "InvalidAddressPrefix & REDACTED", Lacks: "hush"},
+	})
+}
+
+func TestVariantsCountTowardTheLimits(t *testing.T) {
+	t.Parallel()
+	template := `{"resources":[],"parameters":{"p":{"type":"array","items":{"discriminator":{"propertyName":"kind","mapping":{` + joined(60, `"v%[1]d":{}`) + `}}}}}}`
+	list := func(element string) string { return `"p":{"value":[` + joined(10_000, element) + `]}` }
+	armtest.RunAll(t, newWorld, map[string][]armtest.Step{
+		"one variant":  deploysWith(template, list(`{"kind":"v1","n":%[1]d}`)),
+		"all variants": {{Do: "PUT " + deployment, Body: sent(template, list(`{"n":%[1]d}`)), Status: 501, Has: "evaluation steps"}},
+	})
+}

@@ -41,7 +41,10 @@ func (r *reader) readSection(section map[string]json.RawMessage) table {
 }
 
 func (r *reader) readText(text []byte) *Type {
-	declaration, _ := expression.Decode(text)
+	declaration, err := expression.Decode(expression.StrictJSON(text))
+	if err != nil {
+		return &Type{secure: true} // it may declare a secret
+	}
 	return cmp.Or(r.read(declaration), &Type{})
 }
 
@@ -50,6 +53,14 @@ func (t *Template) Parameter(name string) *Type { return cmp.Or(t.parameters.fin
 
 // Output is like Parameter, but for an output.
 func (t *Template) Output(name string) *Type { return cmp.Or(t.outputs.find(name), &Type{}) }
+
+// Other reads a declaration outside the [Sections], such as the output of a function.
+func (t *Template) Other(declaration []byte) *Type {
+	var r reader
+	typ := r.readText(declaration)
+	t.resolve(r.referring)
+	return typ
+}
 
 // resolve makes the types inherit from the targets of their $ref.
 func (t *Template) resolve(referring []*Type) {
@@ -104,8 +115,8 @@ func (t *Type) part(path *pointer) *Type {
 			return t.prefix[i]
 		}
 	case "discriminator":
-		if strings.EqualFold(path.next(), "mapping") {
-			return t.variants.find(path.next())
+		if t.union != nil && strings.EqualFold(path.next(), "mapping") {
+			return t.union.variants.find(path.next())
 		}
 	}
 	return nil

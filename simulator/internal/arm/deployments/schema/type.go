@@ -32,11 +32,20 @@ type Type struct {
 	ref    string
 	target *Type // of ref, until the type has inherited from it
 
+	secure bool // the type or one that it inherits from is a secure string or object
+
 	properties table
 	additional *Type   // of a dictionary's values
 	prefix     []*Type // of a tuple's elements
 	items      *Type   // of all other elements
-	variants   table   // of a union
+	union      *union
+}
+
+// union is a tagged union, in which the value of one property selects a type.
+type union struct {
+	tag      string // the name of that property
+	variants table
+	all      []*Type // the variants, in the order of their declarations
 }
 
 // table holds types by name. Azure ignores the letter case of these names.
@@ -80,14 +89,13 @@ func (r *reader) read(declaration any) *Type {
 				t.prefix = append(t.prefix, r.read(element))
 			}
 		case "discriminator":
-			union, _ := v.(*expression.Object)
-			mapping, _ := union.Find("mapping")
-			t.variants = r.readTable(mapping)
+			t.union = r.readUnion(v)
 		default:
 			t.Own.set(keyword, v)
 		}
 	}
-	if t.Constraints = t.Own; t.ref != "" {
+	t.Constraints, t.secure = t.Own, strings.HasPrefix(kernel.Lower(t.Own.Name), "secure")
+	if t.ref != "" {
 		r.referring = append(r.referring, t)
 	}
 	return t
@@ -101,6 +109,18 @@ func (r *reader) readTable(v any) table {
 		types.add(name, r.read(declaration))
 	}
 	return types
+}
+
+func (r *reader) readUnion(v any) *union {
+	discriminator, _ := v.(*expression.Object)
+	tag, _ := discriminator.Find("propertyName")
+	mapping, _ := discriminator.Find("mapping")
+	u := &union{tag: Text(tag), variants: r.readTable(mapping)}
+	variants, _ := mapping.(*expression.Object)
+	for _, name := range variants.Names() {
+		u.all = append(u.all, u.variants[name])
+	}
+	return u
 }
 
 // set sets the constraint with a lowercase keyword, and ignores other keywords.
@@ -134,12 +154,22 @@ func bound(v any) *int64 {
 	return &n
 }
 
-// inherit completes a type with the keywords of its target. The type's own constraints override
-// them, as in the template engine of the Bicep compiler.
+// inherit gives a type the parts and the constraints of its target. The type's own constraints
+// override those, as in the template engine of the Bicep compiler, but a secret stays secret.
 func (t *Type) inherit(from *Type) {
 	t.Constraints = Constraints{
 		Name: cmp.Or(t.Name, from.Name), Nullable: cmp.Or(t.Nullable, from.Nullable), Allowed: cmp.Or(t.Allowed, from.Allowed),
 		MinValue: cmp.Or(t.MinValue, from.MinValue), MaxValue: cmp.Or(t.MaxValue, from.MaxValue),
 		MinLength: cmp.Or(t.MinLength, from.MinLength), MaxLength: cmp.Or(t.MaxLength, from.MaxLength),
+	}
+	if from.secure {
+		t.Name, t.secure = cmp.Or(from.Name, t.Name), true
+	}
+	t.additional, t.items, t.union = cmp.Or(from.additional, t.additional), cmp.Or(from.items, t.items), cmp.Or(from.union, t.union)
+	if from.properties != nil {
+		t.properties = from.properties
+	}
+	if from.prefix != nil {
+		t.prefix = from.prefix
 	}
 }
