@@ -94,6 +94,7 @@ func TestRulesKeepSavedResults(t *testing.T) {
 		"empty_group_ids":         {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
 		"template_allowed_values": {"/providers/Microsoft.Resources/deployments/d", `not part of the allowed`},
 		"template_types":          {"/providers/Microsoft.Resources/deployments/d", `"p":{"type":"String","value":"test"}`},
+		"template_symbols":        {"/providers/Microsoft.Network/routeTables/c", `"tags":{"is":"name"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
