@@ -95,6 +95,7 @@ func TestRulesKeepSavedResults(t *testing.T) {
 		"template_allowed_values": {"/providers/Microsoft.Resources/deployments/d", `not part of the allowed`},
 		"template_types":          {"/providers/Microsoft.Resources/deployments/d", `"p":{"type":"String","value":"test"}`},
 		"template_symbols":        {"/providers/Microsoft.Network/routeTables/c", `"tags":{"is":"name"}`},
+		"template_options":        {"/providers/Microsoft.Resources/deployments/d", `"code":"InvalidRequestContent"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
