@@ -89,13 +89,19 @@ func TestEarlierInstantDeploymentStaysCanceled(t *testing.T) {
 // text is from that release's response. The transcript shows how the same requests behave today.
 func TestRulesKeepSavedResults(t *testing.T) {
 	t.Parallel()
+	const (
+		providers   = "/resourceGroups/network/providers/"
+		deployments = providers + "Microsoft.Resources/deployments/"
+		whatIf      = "/operationresults/DEPLOYMENTWHATIFJOB-8b64d81c-7780-44de-a267-86d561d32a6a"
+	)
 	for name, test := range map[string]struct{ path, want string }{
-		"dns_role":                {"/providers/Microsoft.Resources/deployments/zone", `"code":"InvalidTemplateDeployment"`},
-		"empty_group_ids":         {"/providers/Microsoft.Resources/deployments/d", `property 'groupIds' doesn't exist`},
-		"template_allowed_values": {"/providers/Microsoft.Resources/deployments/d", `not part of the allowed`},
-		"template_types":          {"/providers/Microsoft.Resources/deployments/d", `"p":{"type":"String","value":"test"}`},
-		"template_symbols":        {"/providers/Microsoft.Network/routeTables/c", `"tags":{"is":"name"}`},
-		"template_options":        {"/providers/Microsoft.Resources/deployments/d", `"code":"InvalidRequestContent"`},
+		"dns_role":                {deployments + "zone", `"code":"InvalidTemplateDeployment"`},
+		"empty_group_ids":         {deployments + "d", `property 'groupIds' doesn't exist`},
+		"template_allowed_values": {deployments + "d", `not part of the allowed`},
+		"template_types":          {deployments + "d", `"p":{"type":"String","value":"test"}`},
+		"template_symbols":        {providers + "Microsoft.Network/routeTables/c", `"tags":{"is":"name"}`},
+		"template_options":        {deployments + "d", `"code":"InvalidRequestContent"`},
+		"template_unknowns":       {whatIf, `"[PARAMETERS('P')]" & "[tryGet(reference('m').outputs, 'b', 'value')]"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,9 +111,12 @@ func TestRulesKeepSavedResults(t *testing.T) {
 			for _, when := range []string{"loaded", "saved and loaded again"} {
 				sim, err := loadText(state)
 				succeed(t, err)
-				path := "/subscriptions/" + sim.Account().SubscriptionID + "/resourceGroups/network" + test.path + "?api-version=2025-09-01"
-				if _, got := newCaller(t, sim).call(http.MethodGet, path, ""); !strings.Contains(got, test.want) {
-					t.Errorf("%s: the response is %s, want it to contain %s", when, got, test.want)
+				path := "/subscriptions/" + sim.Account().SubscriptionID + test.path + "?api-version=2025-09-01"
+				_, got := newCaller(t, sim).call(http.MethodGet, path, "")
+				for want := range strings.SplitSeq(test.want, " & ") {
+					if !strings.Contains(got, want) {
+						t.Errorf("%s: the response is %s, want it to contain %s", when, got, want)
+					}
 				}
 				state = saved(t, sim)
 			}

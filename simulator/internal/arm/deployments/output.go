@@ -27,14 +27,14 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 	shown := map[string]outputWire{}
 	for _, name := range slices.Sorted(maps.Keys(t.outputs)) {
 		o := t.outputs[name]
-		typ := t.scope.constraints(t.scope.types.Output(name), o.Ref).Name
-		wanted, value, err := o.evaluate(t.scope)
+		wanted, w, err := o.evaluate(t.scope)
+		w.Type = t.scope.constraints(t.scope.types.Output(name), o.Ref).Name
 		if err == nil {
-			err = t.scope.checkOutputType(typ, value)
+			err = t.scope.checkOutputType(w.Type, w.whole)
 		}
 		switch {
 		case errors.Is(err, expression.ErrLater) && !t.scope.deployed && !t.scope.legacy:
-			shown[camel(name)] = outputWire{unknown: true}
+			shown[camel(name)] = outputWire{unknown: expression.Unknown{}}
 			continue
 		case err != nil && t.scope.deployed:
 			failure := errDeploymentOutput(name)
@@ -45,58 +45,59 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		case !wanted:
 			continue
 		}
-		w := outputWire{Type: typ, Value: value, whole: value}
 		if w.Type != "" {
 			w.Type = strings.ToUpper(w.Type[:1]) + w.Type[1:] // recorded
 		}
-		if strings.HasPrefix(strings.ToLower(w.Type), "secure") || string(value) == "null" { // recorded
-			w.Value = nil
+		if !w.isSecure() && string(w.whole) != "null" { // recorded
+			w.Value = w.whole
 		}
 		shown[camel(name)] = w
 	}
 	return shown, nil
 }
 
-// evaluate returns the value of an output, and whether it is wanted.
-func (o templateOutput) evaluate(sc *scope) (wanted bool, value json.RawMessage, err error) {
+func (w outputWire) isSecure() bool { return strings.HasPrefix(kernel.Lower(w.Type), "secure") }
+
+// evaluate returns whether an output is wanted, and its value in the field whole or unknown.
+func (o templateOutput) evaluate(sc *scope) (wanted bool, w outputWire, err error) {
 	if wanted = true; len(o.Condition) > 0 {
 		v, err := expression.Decode(o.Condition)
 		if err == nil {
 			wanted, err = sc.outputCondition(v)
 		}
 		if err != nil || !wanted {
-			return false, nil, err
+			return false, w, err
 		}
 	}
 	var v any
 	if len(o.Copy) > 0 {
 		loop, _ := expression.Decode(o.Copy)
 		sent, _ := loop.(*expression.Object)
-		list, err := sc.Repeat("", sent)
-		if err != nil {
-			return true, nil, err
-		}
-		v = list
+		v, err = sc.Repeat("", sent)
 	} else {
 		if !bytes.Contains(o.Value, []byte(`"[`)) {
-			return true, o.Value, nil
+			return true, outputWire{whole: o.Value}, nil
 		}
 		if v, err = expression.Decode(o.Value); err == nil {
 			v, err = sc.Expand(v)
 		}
 	}
-	if err != nil {
-		return true, nil, err
+	switch {
+	case err != nil:
+		return true, w, err
+	case expression.ContainsUnknown(v):
+		return true, outputWire{unknown: v}, nil
 	}
-	return true, kernel.Encode(v), nil
+	return true, outputWire{whole: kernel.Encode(v)}, nil
 }
 
 // outputCondition evaluates the condition of an output. It cannot refer to a resource, but it can
 // use a module parameter that is not known yet.
 func (sc *scope) outputCondition(v any) (bool, error) {
 	if !sc.legacy {
-		defer func(static, early bool) { sc.static, sc.Early = static, early }(sc.static, sc.Early)
-		sc.static, sc.Early = true, false
+		defer sc.Use(expression.Fail)()
+		defer func(static bool) { sc.static = static }(sc.static)
+		sc.static = true
 	}
 	return sc.condition(v)
 }

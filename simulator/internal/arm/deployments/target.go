@@ -62,8 +62,7 @@ func (p place) show(sc *scope) (any, error) {
 		return sc.read(p.id), nil
 	}
 	out := expression.NewObject("id", p.id, "name", p.planned.Name, "type", groupType, "location", arm.NormalLocation(p.planned.Location))
-	defer func(early bool) { p.planner.Early = early }(p.planner.Early)
-	p.planner.Early = false // partly known tags must return ErrLater
+	defer p.planner.Use(expression.Fail)()
 	body, err := p.planned.expanded(p.planner)
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ type NotSimulatedError struct{ What string }
 func (e *NotSimulatedError) Error() string { return e.What + " is not simulated" }
 
 // ErrLater is the error of a function whose value is not known yet, such as that of reference
-// before its resource exists. [Evaluator.Expand] passes over it if Evaluator.Early is set.
+// before its resource exists. The evaluator's [Mode] says whether [Evaluator.Expand] returns it.
 var ErrLater = errors.New("the value is not known yet")
 
 // The bounds. Those of texts, values and iterations are documented as Azure's: 24,576 characters

@@ -158,7 +158,7 @@ func TestExpand(t *testing.T) {
 			t.Fatal(err)
 		}
 		e := evaluator()
-		e.Early = true
+		e.Mode = expression.AsNull
 		var got any
 		used := alloctest.Bytes(func() {
 			err = e.In(&expression.Loop{Name: "outer", Index: 7}, func() (err error) {

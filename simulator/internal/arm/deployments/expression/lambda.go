@@ -25,6 +25,13 @@ func (e *Evaluator) argument(function string, i int, n *node) (any, error) {
 	if first, ok := firstLambda[function]; ok && i >= first && strings.EqualFold(n.call, "lambda") {
 		return e.lambda(n)
 	}
+	if e.PartlyKnown && becomesPart(function, i) {
+		v, err := e.evaluatePartly(n)
+		if err == ErrLater {
+			return Unknown{}, nil
+		}
+		return v, err
+	}
 	return e.evaluate(n)
 }
 

@@ -38,8 +38,9 @@ func (e *Evaluator) Iteration() (parts []string) {
 // Count returns the iterations of a loop: at most 800, and not fewer than 0 (documented).
 func (e *Evaluator) Count(v any) (int64, error) {
 	if !e.Legacy {
-		defer func(early, counting bool) { e.Early, e.Counting = early, counting }(e.Early, e.Counting)
-		e.Early, e.Counting = false, true // a count that is not known yet returns ErrLater
+		defer e.Use(Fail)()
+		defer func(counting bool) { e.Counting = counting }(e.Counting)
+		e.Counting = true
 	}
 	v, err := e.Expand(v)
 	if err != nil {
@@ -86,6 +87,9 @@ func (e *Evaluator) loops(loops []any, out *Object) error {
 		}
 		values, err := e.Repeat(name, loop)
 		if e.skips(err) {
+			if e.Mode == AsUnknown {
+				out.Set(name, Unknown{})
+			}
 			continue
 		}
 		if err != nil {

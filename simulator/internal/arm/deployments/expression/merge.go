@@ -49,6 +49,12 @@ func (e *Evaluator) mergeValues(old, next any) (any, error) {
 		return old, nil
 	case old == nil, oldIsScalar && nextIsScalar:
 		return next, nil
+	case IsUnknown(old), IsUnknown(next):
+		_, oldIsObject := old.(*Object)
+		if _, nextIsObject := next.(*Object); oldIsObject || nextIsObject {
+			return Unknown{}, nil // the two would be merged
+		}
+		return next, nil
 	case TypeName(old) != TypeName(next):
 		return nil, expects("properties with the same name to have the same type, not '" + TypeName(old) + "' and '" + TypeName(next) + "'")
 	}
