@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/deployments/expression"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/deployments/schema"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
@@ -45,6 +46,9 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		case !wanted:
 			continue
 		}
+		if o.Ref != "" && t.scope.ignoresOwnOutputType() {
+			w.Type = t.scope.constraints(&schema.Type{}, o.Ref).Name
+		}
 		if w.Type != "" {
 			w.Type = strings.ToUpper(w.Type[:1]) + w.Type[1:] // recorded
 		}
@@ -54,6 +58,12 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		shown[camel(name)] = w
 	}
 	return shown, nil
+}
+
+// ignoresOwnOutputType reports whether the deployment was saved by a release in which an output with a $ref showed
+// only the type of that $ref.
+func (t *tree) ignoresOwnOutputType() bool {
+	return t.has(kernel.OutputTypesFromRef) && !t.has(kernel.TypesInherited)
 }
 
 func (w outputWire) isSecure() bool { return strings.HasPrefix(kernel.Lower(w.Type), "secure") }
