@@ -102,6 +102,7 @@ func TestRulesKeepSavedResults(t *testing.T) {
 		"template_symbols":        {providers + "Microsoft.Network/routeTables/c", `"tags":{"is":"name"}`},
 		"template_options":        {deployments + "d", `"code":"InvalidRequestContent"`},
 		"template_unknowns":       {whatIf, `"[PARAMETERS('P')]" & "[tryGet(reference('m').outputs, 'b', 'value')]"`},
+		"template_spaces":         {deployments + "d", `"provisioningState":"Failed"`},
 		"template_secure_output":  {deployments + "d", `"outputs":{"o":{"type":"Securestring"}}`},
 		"template_unsimulated":    {deployments + "d", `"p":{"type":"String","value":"default"}`},
 	} {
