@@ -52,8 +52,10 @@ func (t *Type) put(c *Call) kernel.Reply {
 // nothing. The call's path names the resource.
 func (c *Call) Preview() (before, after []byte, err *Error) {
 	t := c.Type
-	c.Group = c.State.Groups[c.GroupKey()]
-	if t == nil || t.define == nil || c.Group == nil || c.extension != nil {
+	if t == nil || t.define == nil || c.ID.Group == "" || c.extension != nil {
+		return nil, nil, nil
+	}
+	if c.Group = c.State.Groups[c.GroupKey()]; c.Group == nil {
 		return nil, nil, nil
 	}
 	existing := c.Find()
