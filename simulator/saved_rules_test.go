@@ -95,6 +95,7 @@ func TestRulesKeepSavedResults(t *testing.T) {
 		whatIf      = "/operationresults/DEPLOYMENTWHATIFJOB-8b64d81c-7780-44de-a267-86d561d32a6a"
 	)
 	for name, test := range map[string]struct{ path, want string }{
+		"address_pools":           {deployments + "d", `"code":"InvalidRequestFormat"`},
 		"dns_role":                {deployments + "zone", `"code":"InvalidTemplateDeployment"`},
 		"empty_group_ids":         {deployments + "d", `property 'groupIds' doesn't exist`},
 		"template_allowed_values": {deployments + "d", `not part of the allowed`},

@@ -43,6 +43,7 @@ type subnetBody struct {
 	Properties *struct {
 		AddressPrefix    string                `json:"addressPrefix"`
 		AddressPrefixes  []string              `json:"addressPrefixes"`
+		Pools            any                   `json:"ipamPoolPrefixAllocations"`
 		SecurityGroup    *arm.Ref              `json:"networkSecurityGroup"`
 		RouteTable       *arm.Ref              `json:"routeTable"`
 		NATGateway       *arm.Ref              `json:"natGateway"`
@@ -139,8 +140,11 @@ func (sn *subnet) ErrInUse(by []arm.User) *arm.Error { return errSubnetInUse(sn.
 // defineSubnet defines a subnet.
 func defineSubnet(c *arm.Call, sn *subnet, body *subnetBody, old *subnet) *arm.Error {
 	vn, p := sn.network(), body.Properties
-	if p == nil || p.AddressPrefix == "" && len(p.AddressPrefixes) == 0 {
+	switch {
+	case p == nil:
 		return arm.ErrMissingProperty("addressPrefix", sn.ID)
+	case p.AddressPrefix == "" && len(p.AddressPrefixes) == 0:
+		return errNoAddresses(c, "addressPrefix", sn.ID, p.Pools)
 	}
 	if sn.prefixes = []string{p.AddressPrefix}; p.AddressPrefix == "" || len(p.AddressPrefixes) > 1 {
 		sn.prefixes, sn.plural = p.AddressPrefixes, true
