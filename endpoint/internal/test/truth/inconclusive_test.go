@@ -2,7 +2,6 @@ package truth
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"reflect"
@@ -54,7 +53,7 @@ type watcher struct {
 	requests simulator.Journal // sent since the faults
 }
 
-// uses returns the public calls, and the sequences of calls that keep a state.
+// uses returns the public calls. A call that keeps a state is replaced by sequences that check each step.
 func uses() map[string]func(*watcher) {
 	all := map[string]func(*watcher){}
 	for name, c := range calls {
@@ -169,9 +168,7 @@ func (w *watcher) watchFleet(connected bool, edit func(*endpoint.Fleet)) {
 	edit(fleet)
 	w.settle(fleet, func() {
 		w.check(fleet.Members())
-		saved := must(json.Marshal(fleet))
-		*fleet = endpoint.Fleet{}
-		fixture.Check(w.t, json.Unmarshal(saved, fleet))
+		*fleet = *fixture.Reloaded(w.t, fleet)
 		w.check(fleet.Members())
 	})
 }
