@@ -40,7 +40,7 @@ func (e *Evaluator) unknownsAreDistinct(arrays []any) bool {
 		elements, _ := array.([]any)
 		all = append(all, elements...)
 	}
-	if each := size(all, mostValue); len(all) > mostValue/each || e.charge(len(all)*each) != nil {
+	if total := size(all, mostValue); len(all) > mostValue/total || e.charge(len(all)*total) != nil {
 		return false
 	}
 	for i, element := range all {
