@@ -52,7 +52,7 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		if w.Type != "" {
 			w.Type = strings.ToUpper(w.Type[:1]) + w.Type[1:] // recorded
 		}
-		if !w.isSecure() && string(w.whole) != "null" { // recorded
+		if !schema.IsSecure(w.Type) && string(w.whole) != "null" { // recorded
 			w.Value = w.whole
 		}
 		shown[camel(name)] = w
@@ -65,8 +65,6 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 func (t *tree) ignoresOwnOutputType() bool {
 	return t.has(kernel.OutputTypesFromRef) && !t.has(kernel.TypesInherited)
 }
-
-func (w outputWire) isSecure() bool { return strings.HasPrefix(kernel.Lower(w.Type), "secure") }
 
 // evaluate returns whether an output is wanted, and its value in the field whole or unknown.
 func (o templateOutput) evaluate(sc *scope) (wanted bool, w outputWire, err error) {

@@ -117,7 +117,7 @@ func (t *template) foreseen() (any, error) {
 	if known, ok := v.(*expression.Object); ok && !sc.legacy {
 		for _, name := range slices.Sorted(maps.Keys(outputs)) {
 			switch o := outputs[name]; {
-			case isPartlyKnown(o.unknown) && !o.isSecure():
+			case isPartlyKnown(o.unknown) && !schema.IsSecure(o.Type):
 				known.Set(name, expression.NewObject("type", o.Type, "value", o.unknown))
 			case o.unknown != nil:
 				known.Set(name, expression.Unknown{})

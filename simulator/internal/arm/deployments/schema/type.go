@@ -22,6 +22,9 @@ type Constraints struct {
 // IsNullable reports whether the value can be null or omitted.
 func (c Constraints) IsNullable() bool { return c.Nullable != nil && *c.Nullable }
 
+// IsSecure reports whether the name of a type is securestring or secureObject, in any letter case.
+func IsSecure(name string) bool { return strings.HasPrefix(kernel.Lower(name), "secure") }
+
 // Type is the declaration of a parameter, an output, a definition or a part of one of them.
 type Type struct {
 	// Constraints include those that the type inherits through $ref.
@@ -94,7 +97,7 @@ func (r *reader) read(declaration any) *Type {
 			t.Own.set(keyword, v)
 		}
 	}
-	t.Constraints, t.secure = t.Own, strings.HasPrefix(kernel.Lower(t.Own.Name), "secure")
+	t.Constraints, t.secure = t.Own, IsSecure(t.Own.Name)
 	if t.ref != "" {
 		r.referring = append(r.referring, t)
 	}
