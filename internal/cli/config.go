@@ -83,14 +83,10 @@ func getSetting(a *base.App) *cobra.Command {
 			if err := profiles.CheckSetting(args[0]); err != nil {
 				return err
 			}
-			if _, err := a.Profile(); err != nil {
-				return err
-			}
-			all, err := a.AllProfiles()
+			value, ok, err := a.ProfileSetting(args[0])
 			if err != nil {
 				return err
 			}
-			value, ok := all[a.ProfileName()][args[0]]
 			if !ok {
 				return failure.Mark(endpoint.CodeNotFound, fmt.Errorf("%s is not set in profile %q", args[0], a.ProfileName()))
 			}
