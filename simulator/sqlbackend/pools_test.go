@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -122,10 +121,7 @@ func TestPoolsIdle(t *testing.T) {
 				open.Add(1)
 				return closing{conn, sync.OnceFunc(open.Done)}, nil
 			})
-			ca := filepath.Join(t.TempDir(), "ca.pem")
-			if err := os.WriteFile(ca, w.sim.Authority().PEM(), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			ca := writeCA(t, "ca.pem", w.sim.Authority())
 			text, err := w.endpoint.ConnectionString(p.format, connectionOptions(t, p.format, ca))
 			if err != nil {
 				t.Fatal(err)
