@@ -66,7 +66,8 @@ func (t *tree) ignoresOwnOutputType() bool {
 	return t.has(kernel.OutputTypesFromRef) && !t.has(kernel.TypesInherited)
 }
 
-// evaluate returns whether an output is wanted, and its value in the field whole or unknown.
+// evaluate reports whether an output's condition is met. It returns the value in w.whole, or in w.unknown if a part
+// of it is not known yet.
 func (o templateOutput) evaluate(sc *scope) (wanted bool, w outputWire, err error) {
 	if wanted = true; len(o.Condition) > 0 {
 		v, err := expression.Decode(o.Condition)
