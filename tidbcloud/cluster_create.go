@@ -130,6 +130,14 @@ func (cluster Cluster) check(op string) error {
 	if cluster.Port != 0 && (cluster.Port < 1024 || cluster.Port > 65535) {
 		return refuse(fmt.Sprintf("Port %d is out of range", cluster.Port), "use a port from 1024 to 65535, or 0 for the default (4000)")
 	}
+	if !utf8.ValidString(string(cluster.RootPassword)) {
+		return refuse("RootPassword is not UTF-8 text", "convert it to UTF-8")
+	}
+	for name, value := range cluster.Labels {
+		if !utf8.ValidString(name) || !utf8.ValidString(value) {
+			return refuse(fmt.Sprintf("the label %q is not UTF-8 text", name), "convert its name and value to UTF-8")
+		}
+	}
 	if n := utf8.RuneCountInString(string(cluster.RootPassword)); n != 0 && (n < 8 || n > 64) {
 		return refuse(fmt.Sprintf("RootPassword has %d characters", n), "use 8 to 64 characters, or leave it empty")
 	}

@@ -20,6 +20,9 @@ func (c *Client) ResetRootPassword(ctx context.Context, clusterID string, passwo
 	if err := checkIDs(name, resourceID{"clusterID", clusterID}); err != nil {
 		return err
 	}
+	if !utf8.ValidString(string(password)) {
+		return invalid(name, clusterPath(clusterID), "the password is not UTF-8 text", "convert it to UTF-8")
+	}
 	if n := utf8.RuneCountInString(string(password)); n < 8 || n > 64 {
 		return invalid(name, clusterPath(clusterID), fmt.Sprintf("the password has %d characters", n), "use 8 to 64 characters")
 	}

@@ -275,6 +275,9 @@ func TestRefusedBeforeAnyRequest(t *testing.T) {
 		"cluster id of a password": func(ctx context.Context, c *tidbcloud.Client) error {
 			return c.ResetRootPassword(ctx, "", "correct-horse", nil)
 		},
+		"Latin-1 password": func(ctx context.Context, c *tidbcloud.Client) error {
+			return c.ResetRootPassword(ctx, clusterID, "gr\xfcner-apfel", nil)
+		},
 		"short password": func(ctx context.Context, c *tidbcloud.Client) error {
 			return c.ResetRootPassword(ctx, clusterID, "horse", nil)
 		},
@@ -330,16 +333,18 @@ func TestRefusedBeforeAnyRequest(t *testing.T) {
 			_, err := c.CreatePrivateEndpointConnection(ctx, "-", "-", parameters, nil)
 			return err
 		},
-		"cluster name":        with(func(c *tidbcloud.Cluster) { c.DisplayName = "-x-" }),
-		"cluster region":      with(func(c *tidbcloud.Cluster) { c.RegionID = "eastus2" }),
-		"no node group":       with(func(c *tidbcloud.Cluster) { c.TidbNodeSetting.TidbNodeGroups = nil }),
-		"no TiDB node":        with(func(c *tidbcloud.Cluster) { c.TidbNodeSetting.TidbNodeGroups[0].NodeCount = 0 }),
-		"no TiKV node":        with(func(c *tidbcloud.Cluster) { c.TikvNodeSetting.NodeCount = 0 }),
-		"no TiKV spec":        with(func(c *tidbcloud.Cluster) { c.TikvNodeSetting.NodeSpecKey = "" }),
-		"no TiFlash storage":  with(func(c *tidbcloud.Cluster) { c.TiflashNodeSetting = &tidbcloud.StorageNodeSetting{NodeCount: 1} }),
-		"privileged port":     with(func(c *tidbcloud.Cluster) { c.Port = 80 }),
-		"port beyond":         with(func(c *tidbcloud.Cluster) { c.Port = 65536 }),
-		"short root password": with(func(c *tidbcloud.Cluster) { c.RootPassword = "short" }),
+		"cluster name":          with(func(c *tidbcloud.Cluster) { c.DisplayName = "-x-" }),
+		"cluster region":        with(func(c *tidbcloud.Cluster) { c.RegionID = "eastus2" }),
+		"no node group":         with(func(c *tidbcloud.Cluster) { c.TidbNodeSetting.TidbNodeGroups = nil }),
+		"no TiDB node":          with(func(c *tidbcloud.Cluster) { c.TidbNodeSetting.TidbNodeGroups[0].NodeCount = 0 }),
+		"no TiKV node":          with(func(c *tidbcloud.Cluster) { c.TikvNodeSetting.NodeCount = 0 }),
+		"no TiKV spec":          with(func(c *tidbcloud.Cluster) { c.TikvNodeSetting.NodeSpecKey = "" }),
+		"no TiFlash storage":    with(func(c *tidbcloud.Cluster) { c.TiflashNodeSetting = &tidbcloud.StorageNodeSetting{NodeCount: 1} }),
+		"privileged port":       with(func(c *tidbcloud.Cluster) { c.Port = 80 }),
+		"port beyond":           with(func(c *tidbcloud.Cluster) { c.Port = 65536 }),
+		"Latin-1 root password": with(func(c *tidbcloud.Cluster) { c.RootPassword = "gr\xfcner-apfel" }),
+		"Latin-1 label":         with(func(c *tidbcloud.Cluster) { c.Labels = map[string]string{"site": "M\xfcnchen"} }),
+		"short root password":   with(func(c *tidbcloud.Cluster) { c.RootPassword = "short" }),
 	}
 	for name, refused := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 )
 
 // Error is a problem at a line of a file.
@@ -34,7 +33,6 @@ var mistakes = []struct {
 	problem  string
 	yamlOnly bool
 }{
-	{func(line []byte) bool { return !utf8.Valid(line) }, "is not UTF-8 or UTF-16; save the file as UTF-8", false},
 	{func(line []byte) bool { return bytes.ContainsFunc(line, isControl) }, "contains a control character; remove it", false},
 	{regexp.MustCompile(`^<{7} `).Match, "is a merge conflict marker; resolve the conflict", false},
 	{regexp.MustCompile("^ *```").Match, "is a Markdown code fence; remove it", false},
