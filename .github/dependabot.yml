@@ -1,9 +1,7 @@
 version: 2
 updates:
-  # Go modules get only security updates. New versions of the Azure SDK and golang.org/x need a newer Go
-  # than this library supports, and Dependabot cannot skip those. The newest-sdk job tests them instead.
+  # Go modules get only security updates. The newest-sdk job tests new versions of the Azure SDK.
   # Security updates require the repository settings "Dependabot alerts" and "Dependabot security updates".
-  # Close a security update that raises the root module's Go version, and give the upgrade in SECURITY.md.
   # One pull request updates all modules, which keeps azcore at the same version in each.
   - package-ecosystem: gomod
     directories:

@@ -15,9 +15,7 @@ import (
 func TestLoadDecodesTheStateFile(t *testing.T) {
 	t.Parallel()
 	sim := simulator.New(&simulator.Options{Record: true, Clock: simulator.Manual()})
-	if _, err := sim.AddResourceGroup(simulator.ResourceGroup{Name: "München", Location: "eastus2"}); err != nil {
-		t.Fatal(err)
-	}
+	sim.AddResourceGroup("München", "eastus2")
 	var want strings.Builder
 	if err := sim.Save(&want); err != nil {
 		t.Fatal(err)

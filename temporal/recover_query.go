@@ -68,7 +68,7 @@ func (c *Client) countEdits(ctx context.Context, key, runID string) (edits int, 
 }
 
 // replayed returns the result of the State Query, if the worker has replayed at least that many edits. The
-// SDK runs a Query even if it could decode only part of the history. Clients of earlier releases pass no number.
+// SDK runs a Query even if it could decode only part of the history.
 func (e *entity) replayed(edits int) (State, error) {
 	if e.edits < edits {
 		return State{}, fmt.Errorf("the worker could replay only %d of %d changes", e.edits, edits)

@@ -22,7 +22,7 @@ func TestStateQueryRequiresEveryEdit(t *testing.T) {
 	e.update(5*time.Minute, UpdatePause, true)
 	e.run(time.Hour)
 
-	for _, arguments := range [][]any{nil, {2}, {3}} { // clients of earlier releases pass no number
+	for _, arguments := range [][]any{nil, {2}, {3}} { // the number is optional
 		var state State
 		value, err := e.QueryWorkflow(queryState, arguments...)
 		if err == nil {

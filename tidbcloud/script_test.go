@@ -116,7 +116,7 @@ func (f transportFunc) Do(req *http.Request) (*http.Response, error) { return f(
 func newClient(t testing.TB, transport policy.Transporter) *tidbcloud.Client {
 	t.Helper()
 	options := &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}}
-	options.Retry.RetryDelay = 1 // nanosecond; less than zero makes azcore wait MaxRetryDelay
+	options.Retry.RetryDelay = -1
 	client, err := tidbcloud.NewClient(newCredential(t), options)
 	if err != nil {
 		t.Fatal(err)
