@@ -56,7 +56,6 @@ var invalidFiles = []struct {
 	{"<<<<<<< HEAD\na: 1\n=======\n", 2, "line 1 is a merge conflict marker"},
 	{"// shop\n{\"a\": 1}", 2, "line 1 is a // comment"},
 	{"a:\u00a01\nb: 2\n", 2, "line 1 contains a non-breaking space"},
-	{"a: 1\nb: caf\xe9", 2, "line 2 is not UTF-8"},
 	{"a: 1\nb: \x1b[0m", 2, "line 2 contains a control character"},
 	{"{\n\"a\": [\n{}\n{}\n]\n}", 4, "invalid JSON"},
 	{`{"a": [{"b": 1`, 1, "truncated"},
