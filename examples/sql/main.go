@@ -1,6 +1,10 @@
 // Command sql takes the four steps of the TiDB Cloud console and then opens a database
 // through the private endpoint, with the server's identity verified. Both clouds and
 // the database are simulated: it needs no account, no network and no database server.
+//
+// Run it in its directory:
+//
+//	go run -tags=gms_pure_go .
 package main
 
 import (

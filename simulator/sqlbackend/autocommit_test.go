@@ -2,6 +2,7 @@ package sqlbackend_test
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"io"
 	"net"
@@ -19,9 +20,9 @@ import (
 
 // session is one connection to a database.
 type session struct {
-	t      *testing.T
-	result func(statement string) string
-	conn   net.Conn
+	t    *testing.T
+	db   *sql.DB
+	conn net.Conn
 }
 
 // withSessions calls test in a bubble. Each call of connect opens a connection to a database whose
@@ -32,15 +33,14 @@ func withSessions(t *testing.T, test func(t *testing.T, connect func(statements 
 		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
 		connect := func(statements ...string) *session {
 			s := &session{t: t}
-			db := w.connect(t, func(config *mysql.Config) {
+			s.db = w.connect(t, func(config *mysql.Config) {
 				config.TLS = nil // reset writes to the connection
 				config.DialFunc = func(ctx context.Context, network, address string) (_ net.Conn, err error) {
 					s.conn, err = w.network.DialContext(ctx, network, address)
 					return s.conn, err
 				}
 			})
-			db.SetMaxOpenConns(1)
-			s.result = func(statement string) string { return resultOf(t.Context(), db, statement) }
+			s.db.SetMaxOpenConns(1)
 			s.run(statements...)
 			return s
 		}
@@ -60,7 +60,7 @@ func (s *session) run(statements ...string) {
 
 func (s *session) want(statement, want string) {
 	s.t.Helper()
-	if got := s.result(statement); got != want {
+	if got := resultOf(s.t.Context(), s.db, statement); got != want {
 		s.t.Errorf("%s: got %q, want %q", statement, got, want)
 	}
 }

@@ -19,5 +19,8 @@
 // much of its SQL. VERSION() reports TiDB, but TiDB's extensions are not supported. The engine logs
 // every connection with github.com/sirupsen/logrus. To silence it, call logrus.SetOutput(io.Discard).
 //
+// Pass -tags=gms_pure_go to every go command that builds this package. Without the tag, the engine
+// needs cgo, a C++ compiler and ICU's development files for its regular expressions.
+//
 // This package is a separate module, so that only its users depend on the SQL engine.
 package sqlbackend

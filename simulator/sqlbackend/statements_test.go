@@ -102,6 +102,22 @@ func TestInsertAfterAResetAddsOneRow(t *testing.T) {
 	})
 }
 
+func TestResetCancelsTheRunningQuery(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
+		db := w.connect(t, nil)
+		wantResult(t, db, "SELECT 1", "1")
+		interrupted := make(chan string)
+		go func() { interrupted <- resultOf(t.Context(), db, "SELECT SLEEP(3600)") }()
+		synctest.Wait()
+		w.resetConnections(t)
+		if got, want := <-interrupted, mysql.ErrInvalidConn.Error(); got != want {
+			t.Errorf("the interrupted query returned %q, want %q", got, want)
+		}
+		wantResult(t, db, "SELECT 1", "1") // would time out behind a query that still runs
+	})
+}
+
 func (w *world) resetConnections(t *testing.T) {
 	t.Helper()
 	if cut, err := w.sim.CutIdleConnections(0, simulator.CutKindReset); cut != 1 || err != nil {

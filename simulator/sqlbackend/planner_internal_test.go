@@ -14,9 +14,9 @@ func TestEngineHasTheRulesThatAreSelectedByName(t *testing.T) {
 			names[rule.Id.String()] = true
 		}
 	}
-	for _, name := range []string{ruleUnnestIn, ruleUnnestExists, ruleUnions, rulePositions} {
+	for _, name := range []string{ruleUnnestIn, ruleUnnestExists, ruleChooseIndexes} {
 		if !names[name] {
-			t.Errorf("the engine has no planner rule %s; update its name in subqueries.go", name)
+			t.Errorf("the engine has no planner rule %s; update its name in planner.go", name)
 		}
 	}
 }
