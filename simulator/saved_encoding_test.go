@@ -39,3 +39,11 @@ func TestLoadDecodesTheStateFile(t *testing.T) {
 		}
 	}
 }
+
+func TestLoadRejectsWindows1252(t *testing.T) {
+	t.Parallel()
+	const want = "simulator: load: not a saved state: line 1 is not UTF-8 text; save the file as UTF-8"
+	if _, err := simulator.Load(strings.NewReader("{\"Format\":\"M\xfcnchen\"}"), nil); err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}

@@ -143,7 +143,7 @@ func TestLoadRefuses(t *testing.T) {
 		`{"Format":"privatelinksim/3","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z"}`:                                                                      "Started or Steps is missing",
 		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z"} x`:                                                                    "follows",
 		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z"}{}`:                                                                    "follows",
-		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z"}` + "\x00":                                                             "follows",
+		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z"}` + "\x00":                                                             "line 1 is not UTF-8 text",
 		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2025-01-01T00:00:00Z"}`:                                                                      "not between",
 		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"9999-01-01T00:00:00Z"}`:                                                                      "not between",
 		`{"Format":"privatelinksim/1","Started":"2026-01-01T00:00:00Z","Now":"2026-01-01T00:00:00Z","Steps":[{"At":"2025-01-01T00:00:00Z"}]}`:                              "chronological order",

@@ -69,7 +69,7 @@ var operations = map[string]operation{
 	"EndpointService.Endpoint":       func(s *subject) error { return errOf(s.service.Endpoint(s.ctx, s.Spec.ID().String(), nil)) },
 	"EndpointService.Refresh":        func(s *subject) error { return s.service.Refresh(s.ctx, nil) },
 	"EndpointService.Verify": func(s *subject) error {
-		return errOf(s.service.Verify(s.ctx, s.Spec.ID().String(), "10.0.0.4", nil)) //nolint:staticcheck // deprecated calls must follow the clock too
+		return errOf(s.service.Verify(s.ctx, s.Spec.ID().String(), "10.0.0.4", nil))
 	},
 	"EndpointService.WaitUntilActive": func(s *subject) error { return s.service.WaitUntilActive(s.ctx, nil) },
 

@@ -51,7 +51,7 @@ var calls = map[string]call{
 	"EndpointService.Refresh":               {"paused since", func(b *testbed) (any, error) { return b.service, b.service.Refresh(b.ctx, nil) }},
 	"EndpointService.WaitUntilActive":       {"new cluster", func(b *testbed) (any, error) { return b.service, b.service.WaitUntilActive(b.ctx, nil) }},
 	"EndpointService.Endpoint":              {"paused since", func(b *testbed) (any, error) { return b.service.Endpoint(b.ctx, b.id, nil) }},
-	"EndpointService.Verify":                {"request paused", func(b *testbed) (any, error) { return b.service.Verify(b.ctx, b.id, address, nil) }}, //nolint:staticcheck // the rule covers deprecated calls too
+	"EndpointService.Verify":                {"request paused", func(b *testbed) (any, error) { return b.service.Verify(b.ctx, b.id, address, nil) }},
 	"EndpointService.NewListEndpointsPager": {"Active", func(b *testbed) (any, error) { return b.service.NewListEndpointsPager(nil).NextPage(b.ctx) }},
 	"EndpointService.CreateEndpoint":        {"absent", func(b *testbed) (any, error) { return b.service.CreateEndpoint(b.ctx, b.Spec, nil) }},
 
