@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/profiles"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 )
 
 // configCommand returns the commands that manage profiles. They send no requests.
@@ -39,6 +41,9 @@ is "~/.config" on Linux. You can edit the file, and comments in it are preserved
 		}, func(args []string) error {
 			if err := profiles.CheckSetting(args[0]); err != nil {
 				return err
+			}
+			if !utf8.ValidString(args[1]) {
+				return problem.Usagef("the value of %s is not UTF-8 text; convert it to UTF-8", args[0])
 			}
 			if locate.Blank(args[1]) {
 				a.Warn(fmt.Sprintf("the value is empty, so %s will not be set in profile %q", args[0], a.ProfileName()))
