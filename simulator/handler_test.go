@@ -204,7 +204,7 @@ func TestJournalByNumber(t *testing.T) {
 		return numbers, body.First
 	}
 	for target, want := range map[string]string{
-		"journal": "[2 3 4] 3", "journal?after=0": "[2 3 4] 3", "journal?after=3": "[3 4] 4", "journal?after=5": "[] 6", "journal?after=99": "[] 6",
+		"journal": "[2 3 4] 3", "journal?after=0": "[2 3 4] 3", "journal?after=3": "[3 4] 4", "journal?after=5": "[] 6",
 	} {
 		if numbers, first := read(target); fmt.Sprint(numbers, first) != want {
 			t.Errorf("%s: %v %d, want %s", target, numbers, first, want)
@@ -213,7 +213,7 @@ func TestJournalByNumber(t *testing.T) {
 	if status, text := p.call("GET", "journal/5", ""); status != 200 || !strings.Contains(text, `"Number":5`) || !strings.Contains(text, `"ResponseBody":"{\"code\":401`) {
 		t.Errorf("entry 5: %d %s", status, text)
 	}
-	for target, want := range map[string]int{"journal/2": 404, "journal/6": 404, "journal/0": 404, "journal/x": 400, "journal?after=-1": 400, "journal?after=x": 400, "journal?format=text&after=1": 400} {
+	for target, want := range map[string]int{"journal/2": 404, "journal/6": 404, "journal/0": 404, "journal/x": 400, "journal?after=99": 400, "journal?after=-1": 400, "journal?after=x": 400, "journal?format=text&after=1": 400} {
 		if status, text := p.call("GET", target, ""); status != want {
 			t.Errorf("%s: %d %s, want %d", target, status, text, want)
 		}

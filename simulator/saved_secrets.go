@@ -20,10 +20,10 @@ import (
 func (out *saved) removeSecrets(published *kernel.Secrets) error {
 	original := slices.Clone(out.Steps)
 	out.Steps = slices.Clone(out.Steps)
-	var deployments []savedStep
+	var deployments []redactedDeployment
 	for i, sent := range original {
-		step, q := &out.Steps[i], sent.Request.withoutSecrets(published)
-		step.Request = q
+		q := sent.Request.withoutSecrets(published)
+		out.Steps[i].Request = q
 		if q == nil || world.CloudOf(q.Path) != kernel.Azure || q.Body == sent.Request.Body && !strings.Contains(q.Body, kernel.Redacted) {
 			continue
 		}
@@ -31,9 +31,9 @@ func (out *saved) removeSecrets(published *kernel.Secrets) error {
 		out.Checksums.Versions = ""
 		if strings.Contains(strings.ToLower(q.Path), "/microsoft.resources/deployments/") {
 			original[i].trace = kernel.NewTemplateTrace()
-			step.Results, step.trace, step.original = map[string]json.RawMessage{}, kernel.NewTemplateTrace(), original[i].trace
-			maps.Copy(step.Results, sent.Results)
-			deployments = append(deployments, *step)
+			d := redactedDeployment{&out.Steps[i], original[i].trace, map[string]json.RawMessage{}}
+			maps.Copy(d.given, sent.Results)
+			deployments = append(deployments, d)
 		}
 	}
 	if len(deployments) == 0 {
@@ -43,7 +43,7 @@ func (out *saved) removeSecrets(published *kernel.Secrets) error {
 	if err != nil {
 		return err
 	}
-	got, err := out.rehearse(out.Steps, want.positions)
+	got, err := out.findResults(deployments, want.positions)
 	if err != nil {
 		return err
 	}
@@ -52,6 +52,44 @@ func (out *saved) removeSecrets(published *kernel.Secrets) error {
 		return nil
 	}
 	return &control.IncompleteError{Problems: secretProblems(deployments), SaveRest: out.write}
+}
+
+// redactedDeployment is a deployment request whose secrets were removed.
+type redactedDeployment struct {
+	step     *savedStep
+	original *kernel.TemplateTrace      // of its replay with the secrets
+	given    map[string]json.RawMessage // the results with which a rehearsal starts
+}
+
+// findResults rehearses the redacted steps, which adds the results of the deployments. It starts again
+// if a failure has to be saved too, because the results after that point are wrong.
+func (out *saved) findResults(deployments []redactedDeployment, positions [][]byte) (rehearsal, error) {
+	for {
+		for _, d := range deployments {
+			original := *d.original
+			original.Values = maps.Clone(original.Values) // a rehearsal uses them up
+			d.step.Results, d.step.trace, d.step.original = maps.Clone(d.given), kernel.NewTemplateTrace(), &original
+		}
+		got, err := out.rehearse(out.Steps, positions)
+		again := false
+		for _, d := range deployments {
+			again = d.giveMissedRejections() || again
+		}
+		if err != nil || !again {
+			return got, err
+		}
+	}
+}
+
+// giveMissedRejections saves the failures that the last rehearsal did not repeat, and reports whether
+// there were new ones. The other failures are not saved, so that they keep their messages.
+func (d redactedDeployment) giveMissedRejections() (added bool) {
+	for key, rejection := range d.original.Rejections {
+		if d.given[key] == nil && !slices.Equal(d.step.trace.Rejections[key], rejection) {
+			d.given[key], added = rejection, true
+		}
+	}
+	return added
 }
 
 // withoutSecrets returns a copy of the request that makes the same resources.
@@ -113,8 +151,8 @@ func (s *savedStep) previewsTemplate() bool {
 
 // secretProblems describes the deployments that create other resources without their secrets. If
 // only a property differs, any of the deployments can be the cause.
-func secretProblems(deployments []savedStep) (problems []string) {
-	differs := func(d savedStep) bool { return !maps.Equal(d.trace.Outcome, d.original.Outcome) }
+func secretProblems(deployments []redactedDeployment) (problems []string) {
+	differs := func(d redactedDeployment) bool { return !maps.Equal(d.step.trace.Outcome, d.original.Outcome) }
 	identified := slices.ContainsFunc(deployments, differs)
 	for _, d := range deployments {
 		if identified && !differs(d) {
@@ -125,7 +163,7 @@ func secretProblems(deployments []savedStep) (problems []string) {
 			secret = "the secret value of " + strings.Join(names, " or ")
 		}
 		problems = append(problems, plain(fmt.Sprintf("deployment %s cannot be restored completely, because it depends on %s and secrets are not saved; "+
-			"if the value is not confidential, give it a plain type and a name that does not suggest a secret", d.Request.Path, secret)))
+			"if the value is not confidential, give it a plain type and a name that does not suggest a secret", d.step.Request.Path, secret)))
 	}
 	slices.Sort(problems)
 	return slices.Compact(problems)

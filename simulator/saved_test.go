@@ -456,7 +456,7 @@ func TestFormats(t *testing.T) {
 }
 
 // saved returns the text of a saved world.
-func saved(t *testing.T, sim *simulator.Simulator) string {
+func saved(t testing.TB, sim *simulator.Simulator) string {
 	t.Helper()
 	var file bytes.Buffer
 	if err := sim.Save(&file); err != nil {

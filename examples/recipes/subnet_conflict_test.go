@@ -16,7 +16,7 @@ import (
 
 func TestSubnetConflict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sim := simulator.ForTest(t, nil)
+		sim := simulator.ForTest(t, &simulator.Options{Durations: simulator.NoDurations()})
 		sim.AddVirtualNetwork(simulator.VirtualNetwork{SubnetPrefix: "10.0.0.0/24"})
 		options := &arm.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}}
 		client, err := armnetwork.NewSubnetsClient(sim.Account().SubscriptionID, sim.Credential(), options)

@@ -78,6 +78,26 @@ func (c *Call) Allows(id, typ, verb string) bool {
 	})
 }
 
+// CheckJoin returns an error unless the caller may join a resource that the body refers to. The role
+// in that resource's subscription counts. Azure checks this in every write, even if the reference does
+// not change. The error is reported for security groups, route tables and private DNS zones. It is
+// assumed for NAT gateways and the networks of DNS links, whose join actions are in Microsoft's roles.
+func (c *Call) CheckJoin(r Resource) *Error {
+	b := r.Base()
+	linked := &Call{State: c.State, Principal: c.Principal, Sub: b.Group.Subscription}
+	if !c.RejectsMistakes() || linked.Allows(b.Key, b.Type.Full+"/join", "action") {
+		return nil
+	}
+	return c.ErrCannotJoin(b.Type.Full+"/join/action", strings.TrimSuffix(c.Req.Path, "/"), b.ID)
+}
+
+// ErrCannotJoin is the error for a write that refers to a resource that the caller may not join
+// (reported).
+func (c *Call) ErrCannotJoin(action, by, linked string) *Error {
+	return GatewayError(403, "LinkedAuthorizationFailed", "The client '"+c.Principal.ClientID+"' with object id '"+c.Principal.ObjectID+"' has permission to perform action '"+c.Type.Full+"/write' on scope '"+by+
+		"'; however, it does not have permission to perform action '"+action+"' on the linked scope(s) '"+linked+"' or the linked scope(s) are invalid.")
+}
+
 // HasRole reports whether the principal has a role in the subscription or in a part of it.
 func (s *State) HasRole(p *entra.Application, sub *Subscription) bool {
 	return p.Roles[sub.Key] != "" || s.Roles.Has("/subscriptions/"+sub.Key, p.ObjectID)

@@ -28,9 +28,18 @@ type Call struct {
 	scope     string    // the path of that
 	Extending string    // the name of the extension resource; "" for the collection
 	Key       string    // the key of the resource that the path names
-	route     string
-	throttled *bucket // of the request; nil without limits
-	Tracking  string  // the request, correlation and routing ID
+	// Concurrent lists the writes that count as in progress, although a deployment has finished them.
+	Concurrent []Write
+	route      string
+	previews   bool    // it only predicts a write for what-if
+	throttled  *bucket // of the request; nil without limits
+	Tracking   string  // the request, correlation and routing ID
+}
+
+// Write is an operation that creates or changes a resource.
+type Write struct {
+	Of *Meta
+	Op *Operation
 }
 
 // Answer answers one call. It checks in ARM's order: api-version, token, subscription,

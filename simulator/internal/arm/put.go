@@ -62,6 +62,7 @@ func (c *Call) Preview() (before, after []byte, err *Error) {
 	if existing == nil {
 		return nil, nil, nil
 	}
+	c.previews = true
 	before = kernel.Encode(c.State.Wire(existing, c.View()))
 	b := t.body()
 	if err := c.DecodeBody(b); err != nil {
@@ -73,6 +74,12 @@ func (c *Call) Preview() (before, after []byte, err *Error) {
 	}
 	next.Base().inherit(existing.Base())
 	return before, kernel.Encode(c.State.Wire(next, c.View())), nil
+}
+
+// RejectsMistakes reports whether the checks of kernel.ReportedMistakesRejected apply. What-if omits
+// them, because it cannot show a removed property of a write that fails.
+func (c *Call) RejectsMistakes() bool {
+	return !c.previews && c.State.Has(kernel.ReportedMistakesRejected)
 }
 
 // checkIdle returns an error if an operation is in progress on the parent, on an
@@ -96,6 +103,29 @@ func (c *Call) checkIdle(parent, existing Resource, operation string) *Error {
 	for _, r := range involved {
 		if b := r.Base(); b.Op != nil && (b.Type == nil || !b.Type.OwnEtag || r == parent) {
 			return ErrBusy(operation, b.Op.ID, r.Base().stateful().ID, Until(c.Now, b.Op.Due))
+		}
+	}
+	return nil
+}
+
+// checkTurn returns an error if a sibling of a OneAtATime child is being written. Azure responds
+// with 409 or 429 (recorded). SDKs retry 429, which would hide the mistake. No source shows an
+// error for a PUT that changes nothing, and deletions can overlap (recorded).
+func (c *Call) checkTurn(r Resource) *Error {
+	b := r.Base()
+	if !b.Type.OneAtATime || !c.RejectsMistakes() {
+		return nil
+	}
+	writes := slices.Clone(c.Concurrent)
+	for _, p := range b.Parent.Base().Parts {
+		if op := p.Base().Op; op != nil && !op.Deletes {
+			writes = append(writes, Write{p.Base(), op})
+		}
+	}
+	for _, w := range writes {
+		if w.Of.Type == b.Type && w.Of.Parent == b.Parent {
+			return ProviderError(409, "AnotherOperationInProgress",
+				"Another operation on this or dependent resource is in progress. To retrieve status of the operation use uri: "+c.OperationURL("operations", w.Op, b.Location)+".")
 		}
 	}
 	return nil
@@ -153,6 +183,9 @@ func (t *Type) draftPart(c *Call, parent, old Resource, b body) *Error {
 // write adds the draft to the world, or changes the existing resource to match it.
 func (t *Type) write(c *Call, old, next Resource) kernel.Reply {
 	if old == nil {
+		if err := c.checkTurn(next); err != nil {
+			return c.Fail(err)
+		}
 		c.State.Add(next)
 		return t.begin(c, 201, next, t.atOnce(nil, next))
 	}
@@ -163,7 +196,7 @@ func (t *Type) write(c *Call, old, next Resource) kernel.Reply {
 		if old.Base().ProvisioningState != "Failed" && sameParts(c.State, old.Base(), next.Base()) && t.same(c.State, old, next) {
 			return t.keep(c, old, tags)
 		}
-		if err := c.State.partsInUse(old.Base(), next.Base()); err != nil {
+		if err := cmp.Or(c.checkTurn(old), c.State.partsInUse(old.Base(), next.Base())); err != nil {
 			return c.Fail(err)
 		}
 		c.takeParts(old, next)

@@ -114,6 +114,9 @@ type Traits struct {
 	WrittenWithParent bool
 	// Exclusive marks a child that is not written while a sibling is.
 	Exclusive bool
+	// OneAtATime marks a child whose change fails with 409 while another child of its type is
+	// being created or changed.
+	OneAtATime bool
 	// DeletedFirst marks a type whose resources are deleted before the others of
 	// their resource group.
 	DeletedFirst bool

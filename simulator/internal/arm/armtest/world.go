@@ -78,10 +78,11 @@ func (w *World) Run(t *testing.T, steps []Step) (shown any) {
 	t.Helper()
 	for _, step := range steps {
 		reply := w.send(t, step)
-		text := fmt.Sprintf("%d %s\n  %s", reply.Status, fields(reply.Header), reply.Body)
+		lines := []string{fmt.Sprintf("%d %s", reply.Status, fields(reply.Header)), string(reply.Body)}
 		for _, change := range w.State.Changes {
-			text += fmt.Sprintf("\n  %s: %s -> %s", strings.TrimPrefix(change.Resource, w.group+"/providers/"), change.From, change.To)
+			lines = append(lines, fmt.Sprintf("%s: %s -> %s", strings.TrimPrefix(change.Resource, w.group+"/providers/"), change.From, change.To))
 		}
+		text := strings.Join(lines, "\n  ")
 		for name := range w.urls {
 			if url := reply.Header.Get(name); url != "" {
 				w.urls[name] = strings.TrimPrefix(url, baseURL)

@@ -22,7 +22,7 @@ func TestHostileModules(t *testing.T) {
 		"skipped resources": resources(table("[concat('t', copyIndex())]", `,"condition":false,"copy":{"name":"c","count":800}`)),
 		"more modules":      repeated(800, resources()),
 		"loops":             `{"resources":[],"variables":{"copy":[{"name":"a","count":300,"input":{"copy":[{"name":"b","count":300,"input":1}]}}]},"outputs":{"o":{"type":"int","value":"[length(variables('a'))]"}}}`,
-		"large values":      `{"resources":[],"outputs":{"o":{"type":"int","value":"[length(map(range(0, 100), lambda('x', length(range(0, 9000)))))]"}}}`,
+		"large values":      `{"resources":[],"outputs":{"o":{"type":"int","value":"[length(map(range(0, 100), lambda('x', length(range(lambdaVariables('x'), 9000)))))]"}}}`,
 		"large template":    `{"resources":[],"metadata":[` + strings.Repeat(`{},`, 30_000) + `{}]}`,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 type resourceOptions struct {
 	onlyIfNotExists bool // a deployment leaves an existing resource unchanged
 	nullIfNotFound  bool // a reference returns null if the resource does not exist
+	retryOn         bool // it waits out a concurrent write; any other failure ends the deployment
 }
 
 // takeOptions sets the resource's options, and returns the resource without them. A resource with
@@ -26,7 +27,8 @@ func (r *templateResource) takeOptions(sent sentResource) sentResource {
 			r.options.onlyIfNotExists = true
 		case "nullifnotfound":
 			r.options.nullIfNotFound = true
-		case "retryon": // ignored, because a deployment stops at its first failure
+		case "retryon":
+			r.options.retryOn = true
 		default:
 			if r.simulated {
 				r.simulated, r.why = false, errTemplate("a resource of type '"+r.Type+"' with the option '"+name+"'")

@@ -85,3 +85,20 @@ func TestOtherOptions(t *testing.T) {
 		"beside another resource": fails(symbolic(waiting+`,"b":`+table("b", ``)), "NotSimulated & the option 'waitUntil'"),
 	})
 }
+
+func TestExistingResourcesInDependsOnAreRead(t *testing.T) {
+	t.Parallel()
+	const existing = `,"existing":true`
+	after := func(resource string) string {
+		return symbolic(`"a":` + resource + `,"b":` + table("b", `,"dependsOn":["a"]`))
+	}
+	armtest.RunAll(t, newWorld, map[string][]armtest.Step{
+		"missing":         append(fails(after(table("a", existing)), "ResourceNotFound"), armtest.Step{Do: "GET routeTables/b", Status: 404}),
+		"before a module": fails(symbolic(`"a":`+table("a", existing)+`,"m":`+innerModule("m", `"dependsOn":["a"],`, ``, resources())), "ResourceNotFound"),
+		"present":         withTable(succeeds(after(table("a", existing)))),
+		"unused":          succeeds(symbolic(`"a":` + table("a", existing) + `,"b":` + table("b", ``))),
+		"nullIfNotFound":  succeeds(after(table("a", existing+option("nullIfNotFound", ``)))),
+		"false condition": succeeds(after(table("a", existing+`,"condition":false`))),
+		"not simulated":   succeeds(after(`{"type":"Microsoft.KeyVault/vaults","apiVersion":"2023-07-01","name":"a"` + existing + `}`)),
+	})
+}

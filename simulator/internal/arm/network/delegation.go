@@ -51,11 +51,19 @@ func newDelegations(c *arm.Call, requests []delegationBody, id string) ([]delega
 	return list, nil
 }
 
-// checkDelegations returns an error if a subnet in use would be delegated to other services
-// (reported for the interface of a machine, assumed for other users).
+// firstWithDelegations is the first api-version that has delegations.
+const firstWithDelegations = "2018-04-01"
+
+// checkDelegations returns an error if an older api-version would erase the delegations, or if a subnet
+// in use would be delegated to other services (reported for the interface of a machine, assumed for
+// other users).
 func (sn *subnet) checkDelegations(c *arm.Call, old *subnet) *arm.Error {
 	if old == nil || !c.State.Has(kernel.DelegationsChecked) {
 		return nil
+	}
+	erases := len(old.delegations) > 0 && len(sn.delegations) == 0
+	if erases && !c.View().Shows(firstWithDelegations) && c.RejectsMistakes() {
+		return errDelegationErased(sn.ID)
 	}
 	users, before, after := old.users(), old.delegatedTo(), sn.delegatedTo()
 	if len(users) == 0 || strings.EqualFold(before, after) {
@@ -76,6 +84,11 @@ func (sn *subnet) delegatedTo() string {
 // errDelegationInUse is reported by users.
 func errDelegationInUse(subnet, before, after, by string) *arm.Error {
 	return arm.ProviderError(400, "SubnetDelegationsCannotChangeWhenSubnetUsedByResource", "Delegations of subnet "+subnet+" cannot be changed from "+before+" to "+after+" because it is being used by the resource "+by+".")
+}
+
+// errDelegationErased is reported in Azure/Moodle pull request 295. Its status, code and text are assumed.
+func errDelegationErased(subnet string) *arm.Error {
+	return arm.ProviderError(400, "BadRequest", "Subnet "+subnet+" has a delegation, so only API version "+firstWithDelegations+" or later can update it.")
 }
 
 // errNoService is reported by users.

@@ -28,11 +28,9 @@ func ErrLinkedAuthorization(clientID, subscription, tenant string) *arm.Error {
 	return arm.GatewayError(403, "LinkedAuthorizationFailed", "The client '"+clientID+"' has permission to perform the action, but the current tenant '"+tenant+"' is not authorized to access linked subscription '"+subscription+"'.")
 }
 
-// errCannotJoin is the error for a write of a resource in a subnet that the caller may not join
-// (reported by users).
-func errCannotJoin(c *arm.Call, action, by, subnet string) *arm.Error {
-	return arm.GatewayError(403, "LinkedAuthorizationFailed", "The client '"+c.Principal.ClientID+"' with object id '"+c.Principal.ObjectID+"' has permission to perform action '"+c.Type.Full+"/write' on scope '"+by+
-		"'; however, it does not have permission to perform action '"+action+"' on the linked scope(s) '"+subnet+"' or the linked scope(s) are invalid.")
+// errDisconnected has a code that is reported by users. Its status and text are assumed.
+func errDisconnected(endpoint string) *arm.Error {
+	return arm.ProviderError(400, "PrivateEndpointCannotBeUpdatedInDisconnectedState", "Private endpoint "+endpoint+" cannot be updated because it is disconnected. Delete it and create a new one.")
 }
 
 func errSubnetPolicies(service, subnet string) *arm.Error {

@@ -138,6 +138,9 @@ func (pe *PrivateEndpoint) keep(c *arm.Call, old *PrivateEndpoint, subnetID, cus
 	if !unnamed && !strings.EqualFold(customNIC, old.nic.Name) && c.State.Has(kernel.EndpointInterfaceKeepsName) {
 		return errInterfaceRenamed(old.ID, old.nic.Name, customNIC)
 	}
+	if conn.Status == disconnected && c.RejectsMistakes() {
+		return errDisconnected(old.ID)
+	}
 	nic := *old.nic
 	pe.Parts = slices.Clone(old.Parts) // the zone groups
 	pe.Subnet, pe.Connection, pe.customNIC, pe.nic = old.Subnet, conn, old.customNIC, &nic

@@ -193,6 +193,11 @@ func (pls *PrivateLinkService) Detached(s *arm.State, at time.Time) {
 	for _, conn := range pls.Connections.Sorted() {
 		Disconnect(s, at, conn)
 	}
+	if s.Has(kernel.ReportedMistakesRejected) {
+		for _, lb := range pls.balancers {
+			lb.Etag = s.IDs.Etag() // reported in kubernetes-sigs/cloud-provider-azure issue 9108
+		}
+	}
 	if pls.nic != nil && s.Resources[pls.nic.Key] != nil {
 		s.Detach(at, pls.nic)
 	}

@@ -57,9 +57,14 @@ func TestSecurityRuleChecks(t *testing.T) {
 			"properties.sourcePortRanges": "[]", "properties.destinationPortRanges": "[]",
 			"properties.sourceAddressPrefixes": "[]", "properties.destinationAddressPrefixes": "[]",
 		}},
-		"an empty prefix is shown": {ruleWith(map[string]any{"sourceAddressPrefix": "", "destinationAddressPrefix": nil}), "", map[string]string{
+		"an empty prefix is shown": {ruleWith(map[string]any{"sourceAddressPrefix": "", "sourceAddressPrefixes": []string{"10.0.0.0/8"}, "destinationAddressPrefix": nil, "destinationAddressPrefixes": []string{"10.0.0.0/8"}}), "", map[string]string{
 			"properties.sourceAddressPrefix": `""`, "properties.destinationAddressPrefix": "",
 		}},
+		"no source":              {ruleWith(map[string]any{"sourceAddressPrefix": "", "sourceAddressPrefixes": []string{}}), "SecurityRuleParametersMissing", nil},
+		"no destination":         {ruleWith(map[string]any{"destinationAddressPrefix": nil}), "SecurityRuleParametersMissing", nil},
+		"a wildcard in a list":   {ruleWith(map[string]any{"sourceAddressPrefix": nil, "sourceAddressPrefixes": []string{"*"}}), "SecurityRuleParameterContainsUnsupportedValue", nil},
+		"a system tag in a list": {ruleWith(map[string]any{"destinationAddressPrefix": nil, "destinationAddressPrefixes": []string{"10.0.0.4", "internet"}}), "SecurityRuleParameterContainsUnsupportedValue", nil},
+		"an unknown service tag": {ruleWith(map[string]any{"sourceAddressPrefix": "CorpNetSaw"}), "", nil},
 		"lists are kept": {ruleWith(map[string]any{"destinationPortRange": nil, "destinationPortRanges": []string{"80", "443"}}), "", map[string]string{
 			"properties.destinationPortRanges": `["80","443"]`,
 		}},

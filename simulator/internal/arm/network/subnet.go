@@ -76,7 +76,7 @@ type subnetProperties struct {
 }
 
 var subnets = arm.Declare(Provider, arm.Definition[subnet, subnetBody, subnetProperties]{
-	Path: "virtualNetworks/subnets", Traits: arm.Traits{WrittenWithParent: true},
+	Path: "virtualNetworks/subnets", Traits: arm.Traits{WrittenWithParent: true, OneAtATime: true},
 	Takes: subnetTime, Wait: 3 * time.Second,
 	Define: defineSubnet,
 	Same:   (*subnet).sameAs,
@@ -234,7 +234,7 @@ const joinSubnet = Namespace + "/virtualNetworks/subnets/join"
 // not join subnets, or if the subnet, its network or its group has an operation in progress.
 func findSubnet(c *arm.Call, id, by, location string) (*subnet, *arm.Error) {
 	if !c.Allows(id, joinSubnet, "action") {
-		return nil, errCannotJoin(c, joinSubnet+"/action", by, id)
+		return nil, c.ErrCannotJoin(joinSubnet+"/action", by, id)
 	}
 	sn, err := arm.FindInRegion[subnet](c, id, by, location)
 	if err != nil {

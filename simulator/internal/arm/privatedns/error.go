@@ -70,3 +70,8 @@ func errBadZone(name string) *arm.Error {
 func errNestedResources(nested string) *arm.Error {
 	return arm.GatewayError(409, "CannotDeleteResource", "Cannot delete resource while nested resources exist. Some existing nested resource IDs include: '"+nested+"'. Please delete all nested resources before deleting this resource.")
 }
+
+// errZoneChanged has a code that is reported by users. Its status and text are assumed.
+func errZoneChanged(config string) *arm.Error {
+	return arm.ProviderError(400, "UpdatingPrivateDnsZoneIdOnPrivateDnsZoneConfigNotAllowed", "The private DNS zone of "+config+" cannot be changed. Delete the zone group and create it again.")
+}

@@ -91,12 +91,26 @@ func defineZoneGroup(c *arm.Call, g *zoneGroup, body *zoneGroupBody, old *zoneGr
 		if zoneID == "" {
 			return arm.ErrMissingProperty("privateDnsZoneId", g.ID+"/privateDnsZoneConfigs/"+request.Name)
 		}
-		if _, ok := c.State.Resources[kernel.Lower(zoneID)].(*zone); !ok {
+		z, ok := c.State.Resources[kernel.Lower(zoneID)].(*zone)
+		if !ok {
 			return arm.ErrInvalidReference(zoneID, g.ID)
+		}
+		if err := c.CheckJoin(z); err != nil {
+			return err
+		}
+		if old != nil && old.pointsElsewhere(request.Name, zoneID) && c.RejectsMistakes() {
+			return errZoneChanged(g.ID + "/privateDnsZoneConfigs/" + request.Name)
 		}
 		g.configs = append(g.configs, zoneConfig{request.Name, zoneID})
 	}
 	return nil
+}
+
+// pointsElsewhere reports whether the group has an entry with this name for another zone.
+func (g *zoneGroup) pointsElsewhere(name, zoneID string) bool {
+	return slices.ContainsFunc(g.configs, func(config zoneConfig) bool {
+		return strings.EqualFold(config.name, name) && !strings.EqualFold(config.zoneID, zoneID)
+	})
 }
 
 func (g *zoneGroup) Provisioned(s *arm.State, at time.Time) {

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
 // securityRule is a rule of a network security group.
@@ -59,7 +61,7 @@ var securityRules = arm.Declare(Provider, arm.Definition[securityRule, securityR
 
 // defineSecurityRule defines a rule. Values are described. A priority is from 100 to 4096
 // (documented) and unique among the rules of a direction.
-func defineSecurityRule(_ *arm.Call, r *securityRule, body *securityRuleBody, _ *securityRule) *arm.Error {
+func defineSecurityRule(c *arm.Call, r *securityRule, body *securityRuleBody, _ *securityRule) *arm.Error {
 	if body.Properties == nil {
 		return arm.ErrMissingProperty("properties", r.ID)
 	}
@@ -91,6 +93,28 @@ func defineSecurityRule(_ *arm.Call, r *securityRule, body *securityRuleBody, _ 
 	for _, other := range arm.Siblings(r) {
 		if other.Direction == r.Direction && other.Priority == r.Priority {
 			return arm.ProviderError(400, "SecurityRuleConflict", "Security rule "+r.Name+" conflicts with rule "+other.Name+". Rules cannot have the same Priority and Direction.") // reported by users
+		}
+	}
+	if !c.RejectsMistakes() {
+		return nil
+	}
+	return cmp.Or(r.checkAddresses("Source", r.Source, r.Sources, r.SourceGroups), r.checkAddresses("Destination", r.Destination, r.Destinations, r.DestinationsInGroup))
+}
+
+// notInLists are the values that a rule can have only as its single address, in lowercase.
+var notInLists = []string{"*", "virtualnetwork", "internet", "azureloadbalancer"}
+
+// checkAddresses checks the source or the destination of a rule. The errors are reported by users.
+// Other addresses are not validated, because Azure keeps adding service tags.
+func (r *securityRule) checkAddresses(side string, prefix *string, prefixes []string, groups []arm.Ref) *arm.Error {
+	if (prefix == nil || *prefix == "") && len(prefixes)+len(groups) == 0 {
+		return arm.ProviderError(400, "SecurityRuleParametersMissing", "Required security rule parameters are missing for security rule with Id: "+r.ID+
+			". Security rule must specify "+side+"AddressPrefixes, "+side+"AddressPrefix, or "+side+"ApplicationSecurityGroups.")
+	}
+	for _, text := range prefixes {
+		if slices.Contains(notInLists, kernel.Lower(text)) {
+			return arm.ProviderError(400, "SecurityRuleParameterContainsUnsupportedValue", "Security rule parameter "+side+"AddressPrefix for rule with Id "+r.ID+
+				" cannot specify existing VIRTUALNETWORK, INTERNET, AZURELOADBALANCER, '*' or system tags. Unsupported value used: "+text+".")
 		}
 	}
 	return nil

@@ -88,7 +88,7 @@ func contains(e *Evaluator, args []any) (any, error) {
 		return slices.ContainsFunc(v, func(member any) bool { return equal(member, args[1]) }), nil
 	case *Object:
 		if isText {
-			_, found := v.Find(part)
+			_, found := e.find(v, part)
 			return found, nil
 		}
 	case string:

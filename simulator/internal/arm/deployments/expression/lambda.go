@@ -25,6 +25,9 @@ func (e *Evaluator) argument(function string, i int, n *node) (any, error) {
 	if first, ok := firstLambda[function]; ok && i >= first && strings.EqualFold(n.call, "lambda") {
 		return e.lambda(n)
 	}
+	if e.SharesContainers && i == 0 && slices.Contains(mayReadPart, function) {
+		return e.containerArgument(function, n)
+	}
 	if e.PartlyKnown && becomesPart(function, i) {
 		v, err := e.evaluatePartly(n)
 		if err == ErrLater {

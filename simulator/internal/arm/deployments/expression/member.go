@@ -16,7 +16,7 @@ func tryGet(e *Evaluator, args []any) (any, error) {
 	default:
 		return nil, expects("names and indexes")
 	}
-	v, _ := access(args[0], args[1]) // null if it is missing
+	v, _ := e.access(args[0], args[1]) // null if it is missing
 	return e.accessChain(v, args[2:])
 }
 
@@ -34,7 +34,7 @@ func (e *Evaluator) accessChain(v any, keys []any) (_ any, err error) {
 		if fromEnd, _ := accessor.Find("fromEnd"); fromEnd == true {
 			v, err = indexFromEnd(e, []any{v, key})
 		} else {
-			v, err = access(v, key)
+			v, err = e.access(v, key)
 		}
 		if err != nil {
 			return nil, err

@@ -13,16 +13,18 @@ func becomesPart(function string, i int) bool {
 	return function == "createarray" || function == "createobject" && i%2 == 1
 }
 
+// needsUnknownPart reports whether the result of a built-in function depends on an unknown part of its arguments.
+func (e *Evaluator) needsUnknownPart(function string, args []any) bool {
+	return len(args) > 0 && !readsPart(function, args[0]) && ContainsUnknown(args) && !e.knownPartsSuffice(function, args)
+}
+
 // knownPartsSuffice reports whether the result of a built-in function is right, whatever the unknown parts of its
 // arguments turn out to be.
 func (e *Evaluator) knownPartsSuffice(function string, args []any) bool {
 	_, isObject := args[0].(*Object)
 	switch function {
-	case "array", "coalesce", "concat", "createarray", "createobject", "empty", "first", "flatten", "indexfromend", "items", "last", "length",
-		"objectkeys", "shallowmerge", "skip", "take", "tryget", "tryindexfromend":
-		return true // they only count, select or move the parts
-	case "contains":
-		return isObject // it compares the elements of an array, but only the names in an object
+	case "array", "coalesce", "concat", "createarray", "createobject", "flatten", "items", "objectkeys", "shallowmerge", "skip", "take":
+		return true // they only select or move the parts
 	case "union":
 		return isObject || e.unknownsAreDistinct(args)
 	case "equals":
