@@ -68,7 +68,7 @@ func (s *saver) run(ctx context.Context) {
 func (s *saver) save() error {
 	sim := s.world.current.Load().sim
 	s.due, _ = sim.NextChange()
-	err := s.world.state.Save(func(w io.Writer) error {
+	return s.world.state.Save(func(w io.Writer) error {
 		var incomplete *control.IncompleteError
 		if err := sim.Save(w); !errors.As(err, &incomplete) {
 			s.warn(nil)
@@ -77,10 +77,6 @@ func (s *saver) save() error {
 		s.warn(incomplete.Problems)
 		return incomplete.SaveRest(w)
 	})
-	if err != nil {
-		return fmt.Errorf("cannot save the -state file %s: %w; the file was not changed", s.world.config.state, err)
-	}
-	return nil
 }
 
 // warn prints the problems that the previous save did not have.

@@ -81,7 +81,7 @@ func TestStopReportsAFailedSave(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, err := range []error{runStop(t, env["PRIVATELINKSIM_URL"]), <-ended} {
-		if err == nil || !strings.Contains(err.Error(), "cannot save the -state file") {
+		if err == nil || !strings.Contains(err.Error(), "cannot save the state file") {
 			t.Errorf("got %v, want the error of the save", err)
 		}
 	}

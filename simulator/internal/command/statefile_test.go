@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/sim/statefile"
-	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
 
 // refusal is the error with which a server does not start.
@@ -172,28 +170,22 @@ func TestFailedSave(t *testing.T) {
 	}
 }
 
-// TestUnsavableWorld: a server whose world is no longer recorded says so at its
-// end, and the file that it started from is still there.
-func TestUnsavableWorld(t *testing.T) {
-	testsize.SkipIfShortUnlessSelected(t)
+func TestStateFileIsNotLimitedByRecordBytes(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(t.TempDir(), "world.json")
-	good := save(t, file)
-	ctx, stop := context.WithCancel(t.Context())
-	env, _, ended := servingUntil(t, ctx, "-quiet", "-state", file, "-record-bytes", fmt.Sprint(len(good)+1000))
-	d := doorOf(t, env)
-	for i := range 10 {
-		d.arm(t, "PUT", fmt.Sprintf("/subscriptions/%s/resourceGroups/g%d?api-version=2021-04-01", d.subscription, i), `{"location":"eastus2"}`)
-	}
-	stop()
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "RecordBytes") || !strings.Contains(err.Error(), "was not changed") {
-		t.Errorf("it ended with %v, want what is lost and why", err)
-	}
-	if now, err := os.ReadFile(file); err != nil || string(now) != good {
-		t.Errorf("the file was changed, %v", err)
-	}
-	if got := inFolder(t, file); got != "world.json" {
-		t.Errorf("in the end there is %s", got)
+	file := filepath.Join(t.TempDir(), "state.json")
+	for _, want := range []int{11, 21} {
+		p := newInProcess(t, "-state", file, "-record-bytes", "1000")
+		for range 10 {
+			p.want(200, "POST", "/_sim/commands/AddCluster", "")
+		}
+		if got := len(p.sim().Snapshot().Clusters); got != want {
+			t.Errorf("got %d clusters, want %d", got, want)
+		}
+		if err := (&saver{world: p.world}).save(); err != nil {
+			t.Fatal(err)
+		}
+		p.state.Close()
+		p.state = nil
 	}
 }
 
