@@ -173,4 +173,8 @@ func TestReferenceNeedsPermissionToRead(t *testing.T) {
 		u.sim.Advance(time.Hour)
 		u.send("GET", u.providers+"Microsoft.Resources/deployments/main?api-version=2025-04-01", "", 200, want)
 	}
+	u.limitTo("Writer", "Microsoft.Resources/*", "*/write")
+	u.begin("", `"languageVersion":"2.0","resources":{"a":`+networkResource("routeTables", "a", `"existing":true`)+`,"b":`+networkResource("routeTables", "b", `"dependsOn":["a"]`)+`}`)
+	u.sim.Advance(time.Hour)
+	u.send("GET", u.providers+"Microsoft.Resources/deployments/main?api-version=2025-04-01", "", 200, `"code":"AuthorizationFailed"`)
 }

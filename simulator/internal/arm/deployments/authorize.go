@@ -43,6 +43,6 @@ func (sc *scope) may(id, typ, verb string) bool {
 
 // errMayNot returns the error for an expression that reads a resource without permission.
 func (sc *scope) errMayNot(id, action string) error {
-	return &readError{detail: arm.ErrorDetail{Code: "AuthorizationFailed", Message: "The client '" + sc.principal.ClientID + "' with object id '" + sc.principal.ObjectID +
+	return &readError{denied: true, detail: arm.ErrorDetail{Code: "AuthorizationFailed", Message: "The client '" + sc.principal.ClientID + "' with object id '" + sc.principal.ObjectID +
 		"' does not have authorization to perform action '" + action + "' over scope '" + id + "'."}}
 }

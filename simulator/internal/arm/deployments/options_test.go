@@ -99,6 +99,9 @@ func TestExistingResourcesInDependsOnAreRead(t *testing.T) {
 		"unused":          succeeds(symbolic(`"a":` + table("a", existing) + `,"b":` + table("b", ``))),
 		"nullIfNotFound":  succeeds(after(table("a", existing+option("nullIfNotFound", ``)))),
 		"false condition": succeeds(after(table("a", existing+`,"condition":false`))),
-		"not simulated":   succeeds(after(`{"type":"Microsoft.KeyVault/vaults","apiVersion":"2023-07-01","name":"a"` + existing + `}`)),
+		"built-in role":   succeeds(after(`{"type":"Microsoft.Authorization/roleDefinitions","apiVersion":"2022-04-01","name":"4633458b-17de-408a-b874-0445c86b69e6"` + existing + `}`)),
+		"implicit child": succeeds(symbolic(`"s":{"type":"Microsoft.Storage/storageAccounts","apiVersion":"2023-05-01","name":"shopfiles","location":"eastus2","kind":"StorageV2","sku":{"name":"Standard_LRS"}},
+			"a":{"type":"Microsoft.Storage/storageAccounts/blobServices","apiVersion":"2023-05-01","name":"shopfiles/default","dependsOn":["s"]` + existing + `},"b":` + table("b", `,"dependsOn":["a"]`))),
+		"not simulated": succeeds(after(`{"type":"Microsoft.KeyVault/vaults","apiVersion":"2023-07-01","name":"a"` + existing + `}`)),
 	})
 }
