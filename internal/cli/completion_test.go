@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -51,4 +52,29 @@ func TestCompletionCreatesNoStateFile(t *testing.T) {
 	if files, err := os.ReadDir(directory); err != nil || len(files) > 0 || !strings.Contains(r.out, "connected") {
 		t.Errorf("got %+v and the files %v, %v; want a suggestion and no file", r, files, err)
 	}
+}
+
+func TestNodeGroupCompletion(t *testing.T) {
+	t.Parallel()
+	scenario := writeScenario(t, `clusters: [{name: prod}, {name: books, nodeGroups: [{name: batch}, {name: "7"}]}]`)
+	for line, want := range map[string]string{
+		"status --node-group ":                  "DefaultGroup\tID\n",
+		"export --cluster books --node-group ":  "DefaultGroup\tID\nbatch\tID\nID\t7\n",
+		"fleet --cluster books --node-group 19": "ID\tDefaultGroup\nID\tbatch\nID\t7\n",
+		"status --cluster boks --node-group ":   "",
+	} {
+		r := invoke(t, nil, "", append([]string{"__complete", "--scenario", scenario}, strings.Split(line, " ")...)...)
+		if got := regexp.MustCompile(`19\d+`).ReplaceAllString(r.out, "ID"); got != want+":4\n" {
+			t.Errorf("%q: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func writeScenario(t *testing.T, text string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "scenario.yaml")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
 }

@@ -1,0 +1,48 @@
+package fleetcmd
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
+)
+
+// inNodeGroup returns the endpoints of a node group, or all endpoints if idOrName is "". A name selects
+// the node group with that name in each cluster.
+func inNodeGroup(ctx context.Context, s *session.Session, listed []endpoint.Listed, idOrName string) ([]endpoint.Listed, error) {
+	if idOrName == "" || len(listed) == 0 {
+		return listed, nil
+	}
+	selected := map[string]string{} // the node group's ID, or "", by cluster
+	var choices []tidbcloud.NodeGroup
+	for _, l := range listed {
+		cluster := l.Service.NodeGroup.Cluster
+		if _, done := selected[cluster]; done {
+			continue
+		}
+		if !inventory.IsNodeGroupID(idOrName) {
+			groups, err := s.Organization().NodeGroups(ctx, cluster)
+			if err != nil {
+				return nil, err
+			}
+			if choices = append(choices, groups...); len(inventory.NodeGroupsCalled(groups, idOrName)) == 0 {
+				selected[cluster] = ""
+				continue
+			}
+		}
+		var err error
+		if selected[cluster], err = s.Organization().FindNodeGroup(ctx, cluster, idOrName); err != nil {
+			return nil, err
+		}
+	}
+	if len(choices) > 0 && len(inventory.NodeGroupsCalled(choices, idOrName)) == 0 {
+		return nil, problem.Usagef("no cluster with endpoints to export has a node group named %q; use one of their node groups: %s", idOrName, inventory.NodeGroupLabels(choices))
+	}
+	return slices.DeleteFunc(listed, func(l endpoint.Listed) bool {
+		return l.Service.NodeGroup.ID != selected[l.Service.NodeGroup.Cluster]
+	}), nil
+}
