@@ -29,7 +29,7 @@ func Codes() []Code {
 		{Done, "The command succeeded."},
 		{Failed, "The command failed. The error message gives the cause and a remedy."},
 		{Usage, "An argument, setting or file is invalid. Nothing was changed."},
-		{Pending, "A check failed, the audit has findings, a plan has pending steps, or you declined a deletion."},
+		{Pending, "A check failed, the audit has findings, a plan has pending steps, a rehearsal needs an assumption, or you declined a deletion."},
 		{TimedOut, "The command timed out. Run it again to resume."},
 		{Interrupted, "The command was interrupted by a signal. Run it again to resume."},
 	}

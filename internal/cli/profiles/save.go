@@ -15,7 +15,7 @@ import (
 // ChangeSetting sets one value in the profiles file, or removes it if value is "".
 func ChangeSetting(file, profile, key, value string) error {
 	if file == "" {
-		return errNoDirectory
+		return errNoDirectory()
 	}
 	target, lock, saveErr := lockProfiles(file) // the error matters only if there is something to save
 	defer lock.Close()

@@ -37,6 +37,7 @@ func (b block) pastingProblem() string {
 	commands, previewed := b.commands(), false
 	for i, c := range commands {
 		switch {
+		case strings.Contains(c.text, " --simulator="): // it deletes nothing real
 		case strings.Contains(c.text, " --dry-run"):
 			previewed = true
 		case previewed && deletion.MatchString(c.text):

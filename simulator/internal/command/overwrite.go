@@ -42,8 +42,11 @@ func readStart(path string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = file.Close() }()
-	text, err := io.ReadAll(io.LimitReader(file, maxOwnFile))
-	return strings.TrimSpace(string(textfile.Decode(text))), err
+	data, err := io.ReadAll(io.LimitReader(file, maxOwnFile))
+	if text, err := textfile.Decode(data); err == nil { // any other data is not a server's
+		data = text
+	}
+	return strings.TrimSpace(string(data)), err
 }
 
 // isEnvironment reports whether a text has only the variables of a server, starting with its first one.

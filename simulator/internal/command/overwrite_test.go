@@ -27,7 +27,7 @@ func TestServerOverwritesOnlyItsOwnFiles(t *testing.T) {
 	t.Parallel()
 	const own, foreign = "OWN", "export DATABASE_PASSWORD='the only copy'\n"
 	for _, flag := range []string{"-env", "-ca"} {
-		for content, overwritten := range map[string]bool{"": true, "\n": true, own: true, foreign: false, own + foreign: false, foreign + own: false} {
+		for content, overwritten := range map[string]bool{"": true, "\n": true, own: true, foreign: false, own + foreign: false, foreign + own: false, "gr\xfcn": false} {
 			path := filepath.Join(t.TempDir(), "file")
 			if err := writeFiles(t, flag, path, "-fast-clients"); err != nil {
 				t.Fatal(err)
