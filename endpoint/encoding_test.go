@@ -193,7 +193,7 @@ func TestStoredEndpointResumesAfterItsCreation(t *testing.T) {
 			t.Errorf("FullSpec has the node group %v, want %v", got, clouds.Spec.NodeGroup)
 		}
 
-		connected, err := clouds.Client.Connect(t.Context(), loaded.Spec(), nil)
+		connected, err := clouds.Client.Connect(t.Context(), loaded.FullSpec(), nil)
 		fixture.Check(t, err)
 		clouds.Simulator.Journal().AssertWrites(t, "PUT privateEndpoints/tidb", "POST privateEndpointConnections")
 		if _, text := throughJSON(t, connected); !strings.HasSuffix(text, `"State":"Active"}`) {

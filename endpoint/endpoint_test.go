@@ -23,7 +23,7 @@ func TestFromSnapshotBehavesLikeTheOriginal(t *testing.T) {
 	results := func(ep *endpoint.Endpoint) []any {
 		dsn, err := ep.ConnectionString(endpoint.FormatGoDriver, nil)
 		noError(t, err)
-		return []any{ep.Snapshot(), ep.Status(), ep.Spec(), ep.String(), dsn}
+		return []any{ep.Snapshot(), ep.Status(), ep.FullSpec(), ep.String(), dsn}
 	}
 	if diff := cmp.Diff(results(got.Endpoint), results(endpoint.FromSnapshot(got.Endpoint.Snapshot()))); diff != "" {
 		t.Errorf("(-original +fake):\n%s", diff)

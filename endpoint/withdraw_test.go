@@ -158,7 +158,7 @@ func TestRemovalIgnoresOtherNodeGroups(t *testing.T) {
 	t.Run("the caller has specified the node group", func(t *testing.T) {
 		asApprover(t, "", func(a approver) {
 			a.addInSecondGroup(simulator.EndpointStateActive)
-			a.Spec.NodeGroup = a.open(a.ClientWithoutAzure).Spec().NodeGroup
+			a.Spec.NodeGroup = a.open(a.ClientWithoutAzure).FullSpec().NodeGroup
 			a.want("", 2*time.Minute, unregistering(a.open(a.ClientWithoutAzure)))
 		})
 	})

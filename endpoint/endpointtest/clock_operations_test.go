@@ -74,7 +74,7 @@ var operations = map[string]operation{
 	"EndpointService.WaitUntilActive": func(s *subject) error { return s.service.WaitUntilActive(s.ctx, nil) },
 
 	"Endpoint.Accept":          withHandle(func(s *subject) error { return s.handle.Accept(s.ctx, nil) }),
-	"Endpoint.Delete":          withHandle(func(s *subject) error { return s.handle.Delete(s.ctx, nil) }), //nolint:staticcheck // as above
+	"Endpoint.Delete":          withHandle(func(s *subject) error { return s.handle.Delete(s.ctx, nil) }),
 	"Endpoint.Refresh":         withHandle(func(s *subject) error { return s.handle.Refresh(s.ctx, nil) }),
 	"Endpoint.Reject":          withRegistration(func(s *subject) error { return s.handle.Reject(s.ctx, nil) }),
 	"Endpoint.Unregister":      withRegistration(func(s *subject) error { return s.handle.Unregister(s.ctx, nil) }),

@@ -140,7 +140,11 @@ func NewPlan(ctx context.Context, client *endpoint.Client, file *File, options *
 		return nil, pipeline.Interrupted(ctx, failure.Interrupted("plan fleet file", "", ended, causes...))
 	}
 	plan := &Plan{Entries: itemsOf(entries, planned), Deletions: itemsOf(deletions, planned), Warnings: textsOf(run.Warnings())}
-	plan.Warnings = append(plan.Warnings, textsOf(run.CheckTimeout(ctx))...)
+	timing, tooShort := run.CheckTimeout(ctx)
+	if tooShort != nil { // Apply may get another context
+		timing = append(timing, fleetrun.Warning{Text: "Apply would fail with this deadline: ", Cause: tooShort})
+	}
+	plan.Warnings = append(plan.Warnings, textsOf(timing)...)
 	plan.Summary, plan.overview = Summary(fleetrun.Summarize(all)), fleetrun.OverviewWithReasons(all)
 	plan.run.Store(run)
 	return plan, run.CheckLimit()

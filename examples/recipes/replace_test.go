@@ -14,13 +14,6 @@ import (
 
 func replace(ctx context.Context, client *endpoint.Client, broken *endpoint.Endpoint) (*endpoint.Endpoint, error) {
 	spec := broken.FullSpec()
-	stored, err := client.Azure().GetPrivateEndpoint(ctx, spec.EndpointID, nil)
-	if err != nil {
-		return nil, err
-	}
-	if !stored.StaticIPAddress {
-		spec.PrivateIPAddress = ""
-	}
 	spec.MaxReplacements = 1
 	return client.Connect(ctx, spec, nil)
 }
@@ -44,7 +37,7 @@ func TestReplaceKeepsSettings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		spec.NodeGroup = old.Spec().NodeGroup
+		spec.NodeGroup = old.FullSpec().NodeGroup
 		if got := replacement.FullSpec(); !reflect.DeepEqual(got, spec) {
 			t.Errorf("got %+v, want %+v", got, spec)
 		}
@@ -57,7 +50,7 @@ func TestReplaceInEveryBrokenState(t *testing.T) {
 		simulator.EndpointStateRejected:     nil,
 		simulator.EndpointStateDisconnected: nil,
 		simulator.EndpointStateWrongAddress: nil,
-		simulator.EndpointStateGone:         endpoint.ErrNotFound,
+		simulator.EndpointStateGone:         endpoint.ErrInvalidArgument,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			clouds := sharedClouds(t, &endpointtest.Options{EndpointState: state})

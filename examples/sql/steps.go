@@ -67,7 +67,7 @@ func run(ctx context.Context, sim *simulator.Simulator, out io.Writer) error {
 	say("SELECT name FROM planet WHERE id = 3: %s", name)
 
 	say("Delete the endpoint")
-	if err := client.Disconnect(ctx, ep.Spec(), nil); err != nil {
+	if err := ep.Delete(ctx, nil); err != nil {
 		return err
 	}
 	say("Ping on the open connection: %v", conn.PingContext(ctx))

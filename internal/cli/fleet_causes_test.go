@@ -311,7 +311,7 @@ func TestFleetGroupsCausesAroundDeletions(t *testing.T) {
 		// The third deletion is still running at the timeout.
 		s.writeFleet(numberedEntries(3, ""))
 		s.play("> sim InjectFault kind=refuse cloud=tidbcloud method=DELETE status=503 times=-1\n")
-		_, result, _ := strings.Cut(s.screen(applyFleet+" --delete --yes --timeout 1m"), "ENDPOINT")
+		_, result, _ := strings.Cut(s.screen(applyFleet+" --delete --yes --timeout 3m"), "ENDPOINT")
 		s.wantTimes(result, map[string]int{"ScopeLocked": 1, "and 1 more (svc-1): ": 1, "Timed out": 1})
 	})
 }

@@ -126,9 +126,9 @@ func TestPruningChecksALargeFleetOnce(t *testing.T) {
 // Wherever a timeout stops the deletions, the next run leaves nothing in either cloud.
 func TestFleetResumesDeletionsAfterATimeout(t *testing.T) {
 	t.Parallel()
-	timeouts := map[int][]time.Duration{300: {70 * time.Second, 5 * time.Minute}}
+	timeouts := map[int][]time.Duration{300: {190 * time.Second, 5 * time.Minute}}
 	for timeout := time.Second; timeout < 90*time.Second; timeout += timeout / 5 {
-		timeouts[3] = append(timeouts[3], timeout)
+		timeouts[3] = append(timeouts[3], 2*time.Minute+timeout) // the deletions first wait for stale reads
 	}
 	large := testsize.AllCases() && !testing.Short() && !race.Enabled
 	cases := testsize.Matrix(t, 2)

@@ -94,30 +94,33 @@ func TestResumeCommandKeepsTheSelectedEndpoint(t *testing.T) {
 		line, state, write, added string
 		code                      int // of the resume command, after only the other team's endpoint is left
 	}{
-		{"disconnect orders --yes", "Active", "DELETE", both, exit.Done},
-		{"disconnect orders --no-azure --yes", "Active", "DELETE", both, exit.Failed},
-		{"disconnect orders --no-azure --must-exist --yes", "Active", "DELETE", both, exit.Failed},
-		{"disconnect orders --no-azure --yes --subscription $SUB", "Active", "DELETE", " --resource-group network", exit.Failed},
+		{"disconnect orders", "Active", "DELETE", both, exit.Done},
+		{"disconnect orders --no-azure", "Active", "DELETE", both, exit.Failed},
+		{"disconnect orders --no-azure --must-exist", "Active", "DELETE", both, exit.Failed},
+		{"disconnect orders --no-azure --subscription $SUB", "Active", "DELETE", " --resource-group network", exit.Failed},
 		{"disconnect <$SUB/network/orders> --no-azure --yes", "Active", "DELETE", "", exit.Done},
 		{"reject orders --yes", "Discovered", "DELETE", both, exit.Failed},
 		{"reject orders --no-azure --yes --resource-group network", "Discovered", "DELETE", " --subscription $SUB", exit.Failed},
 		{"accept orders", "Discovered", "POST", both, exit.Failed},
 		{"accept orders --no-azure --ip 10.0.0.4", "Discovered", "POST", both, exit.Failed},
 		{"connect orders", "Discovered", "POST", both, exit.Usage},
-		{"connect orders --tag team=shop --update-tags", "Active", "PUT", both, exit.Usage},
 	} {
 		t.Run(test.line, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newScript(t, simulator.Options{})
 				s.play("> profile cluster=$CLUSTER\n> sim AddEndpoint name=orders subnetId=$SUBNET state=" + test.state + "\n" +
 					"> on " + test.write + " privateEndpoint interrupt\n")
-				resume := s.printed(s.command(step{words: s.split(test.line)}))
+				confirmed := func(line string) result { return s.command(step{words: s.split(line), prompts: true, input: "y\n"}) }
+				resume := s.printed(confirmed(test.line))
 				if got, want := s.normalize(resume), test.line+" --quiet"+test.added; got != want {
 					t.Errorf("got the resume command %q, want %q", got, want)
 				}
-				s.play("> must " + resume + "\n> must disconnect <$SUB/network/orders> --yes\n")
+				if r := confirmed(resume); r.code != exit.Done {
+					t.Fatalf("the resume command has failed: %+v", r)
+				}
+				s.play("> must disconnect <$SUB/network/orders> --yes\n")
 				s.addNeighbor(test.state)
-				if r := s.command(step{words: s.split(resume)}); r.code != test.code {
+				if r := confirmed(resume); r.code != test.code {
 					t.Errorf("got %+v, want exit code %d", r, test.code)
 				}
 			})
@@ -133,7 +136,7 @@ func TestFailedUnregistrationNamesTheSelectedEndpoint(t *testing.T) {
 				s := newScript(t, simulator.Options{})
 				s.play("> profile cluster=$CLUSTER\n> sim AddEndpoint name=orders subnetId=$SUBNET state=Discovered\n")
 				s.check(s.sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Status: status, Times: -1}))
-				got := s.play("> " + verb + " orders --no-azure --yes\n")
+				got := s.play("> answer y 0s " + verb + " orders --no-azure\n")
 				if !strings.Contains(got, fmt.Sprint(": ", status)) || !strings.HasSuffix(got, "exit 1\n") {
 					t.Errorf("want a deletion that fails with status %d:\n%s", status, got)
 				}

@@ -56,7 +56,7 @@ func TestNoAzureUsesOnlyTheAPIKey(t *testing.T) {
 				t.Errorf("completion of %s: got %q, want %q", command, r.out, want)
 			}
 		}
-		s.play("> must disconnect orders --yes --no-azure\n")
+		s.play("> must disconnect <$SUB/network/orders> --yes --no-azure\n")
 	})
 }
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"reflect"
 	"slices"
 	"strings"
@@ -274,12 +275,13 @@ func (s specTest) replacement() {
 	s.connect(spec)
 	s.require(s.sim.DisconnectConnection(spec.ID().String()))
 	for _, name := range specFields(locationFields, callOptionFields) {
-		plan, err := s.client.Plan(s.t.Context(), withoutFields(spec, name), nil)
-		s.require(err)
-		if strings.Count(plan.String(), "will lose") != 1 {
-			s.t.Errorf("without %s, the plan must report one lost setting:\n%s", name, plan)
+		_, err := s.client.Plan(s.t.Context(), withoutFields(spec, name), nil)
+		if required := name == "PrivateIPAddress" || name == "ApplicationSecurityGroupIDs"; errors.Is(err, endpoint.ErrUnusable) != required {
+			s.t.Errorf("without %s, the plan has the error %v", name, err)
 		}
 	}
+	s.connect(withoutFields(spec, "Tags", "RequestMessage", "CustomNetworkInterfaceName"))
+	s.wantWorking(s.stored())
 
 	// The suggestion for a deleted endpoint can take its settings only from the flags.
 	s.play(deleteOrdersInAzure)

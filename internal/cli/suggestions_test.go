@@ -43,17 +43,13 @@ var brokenStates = map[string]func(s specTest, spec endpoint.Spec) endpoint.Spec
 	},
 	"deleted in Azure": func(s specTest, spec endpoint.Spec) endpoint.Spec {
 		breakWith(deleteOrdersInAzure)(s, spec)
-		spec = withoutFields(spec, specFields(locationFields)...)
-		spec.PrivateIPAddress = "10.0.0.4" // nothing shows that the old address was static
-		return spec
+		return withoutFields(spec, specFields(locationFields)...) // nothing shows that the old address was static
 	},
 	"deleted in Azure and address taken": func(s specTest, spec endpoint.Spec) endpoint.Spec {
 		breakWith(deleteOrdersInAzure+`> api PUT /subscriptions/$SUB/resourceGroups/network/providers/Microsoft.Network/networkInterfaces/vm `+
 			`{"location":"eastus2","properties":{"ipConfigurations":[{"name":"a","properties":`+
 			`{"subnet":{"id":"$SUBNET"},"privateIPAllocationMethod":"Static","privateIPAddress":"10.0.0.50"}}]}}`)(s, spec)
-		spec = withoutFields(spec, specFields(locationFields)...)
-		spec.PrivateIPAddress = "10.0.0.4"
-		return spec
+		return withoutFields(spec, specFields(locationFields)...)
 	},
 	"re-created in Azure": func(s specTest, spec endpoint.Spec) endpoint.Spec {
 		breakWith(deleteOrdersInAzure)(s, spec)
@@ -216,7 +212,7 @@ func TestSuggestionKeepsUnusualText(t *testing.T) {
 				brokenStates[state](s, spec)
 				time.Sleep(time.Hour)
 				log := s.piped("inspect orders").log
-				s.equal(kept, strings.Contains(log, claim))
+				s.equal(kept || state == "rejected", strings.Contains(log, claim)) // a replacement inherits what its command omits
 				if !kept {
 					s.wantTimes(log, map[string]int{"the suggested command omits": 2, text: 0, ", run:": 1})
 					return

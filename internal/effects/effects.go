@@ -44,7 +44,7 @@ type Endpoint struct {
 	TagDifference string
 	// TagObstacle is why no update can correct that difference, or "". TagRemedy is how to remove the obstacle.
 	TagObstacle, TagRemedy string
-	// LostSettings describes the settings that a replacement omits, if it may have deleted the private endpoint.
+	// LostSettings describes the settings that the spec of a replacement omits, if it may have deleted the private endpoint.
 	LostSettings []string
 	// FormerOwner is the owner of a private endpoint that may have been deleted for a replacement.
 	FormerOwner ownertag.Owner
@@ -55,14 +55,14 @@ func (e Endpoint) MayHaveDeleted() bool {
 	return e.PrivateEndpoint != NotDeleted || e.Registration != NotDeleted
 }
 
-// LossWarnings returns a warning for each of LostSettings. Each has the old value, which Azure may have deleted.
+// LossWarnings returns a warning for each of LostSettings if the replacement is unfinished. Each has the old
+// value, which Azure may have deleted.
 func (e Endpoint) LossWarnings() (warnings []string) {
+	if e.Created {
+		return nil // the new endpoint has inherited them
+	}
 	for _, setting := range e.LostSettings {
-		if e.Created {
-			warnings = append(warnings, "the replacement has lost the "+setting)
-		} else {
-			warnings = append(warnings, "the unfinished replacement will lose the "+setting+" unless you specify it")
-		}
+		warnings = append(warnings, "the unfinished replacement will lose the "+setting+" unless you specify it")
 	}
 	return warnings
 }

@@ -85,8 +85,9 @@ func TestAuditWithdrawsAnOutdatedVerdict(t *testing.T) {
 					t.Fatalf("got %v, %v; want Duplicate and NotRegistered for each endpoint", audit, err)
 				}
 				for _, f := range audit.Findings[:2] {
-					if f.State != test.state || (len(f.SafeToDelete) > 0) != test.safe {
-						t.Errorf("%s: got %s and %q, want %s and safe=%t", f.Kind, f.State, f.SafeToDelete, test.state, test.safe)
+					safe := test.safe && f.Kind != endpoint.FindingKindDuplicate // no endpoint serves the subnet
+					if f.State != test.state || (len(f.SafeToDelete) > 0) != safe {
+						t.Errorf("%s: got %s and %q, want %s and safe=%t", f.Kind, f.State, f.SafeToDelete, test.state, safe)
 					}
 				}
 			})

@@ -48,6 +48,8 @@ type History struct {
 	Deleted ActionSet `json:",omitzero"`
 	// Owner is the fleet file that owns an endpoint that may be replaced. Its tags disappear with the endpoint.
 	Owner ownertag.Owner `json:"FormerOwner,omitzero"`
+	// Former is what the replacement of a broken endpoint inherits. It is nil unless a replacement is due or under way.
+	Former *model.Inherited `json:",omitempty"`
 }
 
 // Begin records a change. A deletion starts a replacement, and a creation or an acceptance ends it.
@@ -175,6 +177,9 @@ func (h *History) Pair(p model.Pairing) { h.Paired = p }
 
 // NoteOwner records the owner that a replacement keeps.
 func (h *History) NoteOwner(owner ownertag.Owner) { h.Owner = owner }
+
+// NoteFormer records the settings that a replacement keeps.
+func (h *History) NoteFormer(former *model.Inherited) { h.Former = former }
 
 // AssumeDeleted replaces the record of deletions with what a lost step or a canceled removal may have deleted.
 func (h *History) AssumeDeleted(deleted ActionSet) { h.Deleted = deleted }

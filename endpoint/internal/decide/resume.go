@@ -67,6 +67,12 @@ func (s State) AfterSuccess(tagsDiffer bool) State {
 	return next
 }
 
+// AfterDeferral returns the state of a run that starts again later, instead of beginning a replacement now.
+func (s State) AfterDeferral() State {
+	s.Former = nil
+	return State{Memory{Changes: Changes{Replaced: s.Replaced}}, s.History}
+}
+
 // Concluded reports whether err is the conclusion of repeated reads, as opposed to a failed request.
 func (m Memory) Concluded(err error) bool {
 	return m.Doubt.Conclusion == describe(model.ActionNone, err)

@@ -19,7 +19,7 @@ import (
 // This file has the repairs that TestInspectRemediesLeadOut carries out, and its check of what they lose.
 
 const (
-	replaceIt    = "replace the endpoint with all its settings (use Spec.MaxReplacements)"
+	replaceIt    = "replace the endpoint (use Spec.MaxReplacements)"
 	reregisterIt = "delete only its old registration and accept it again (use Endpoint.Unregister and Endpoint.Accept)"
 	checkTarget  = "check the cluster and the node group"
 )
@@ -116,7 +116,7 @@ func watchLosses(t *testing.T, w *fixture.Site) func(advice string) {
 		sameSettings := gocmp.Equal(settings.Tags, kept.Tags) && settings.PrivateIPAddress == kept.PrivateIPAddress
 		for mention, lost := range map[string]bool{
 			"old host name":    before.Connection.Host != "" && after.Connection.Host != before.Connection.Host,
-			"connection name":  replaced,
+			"connection name":  replaced && !strings.Contains(advice, "replace the endpoint"), // a replacement inherits it
 			"open connections": replaced && before.ConnectionStatus == "Approved",
 			"no longer has":    replaced && !sameSettings,
 		} {

@@ -57,6 +57,9 @@ func (e *Entry) setAzure(read inventory.Result, start time.Time) {
 func (e *Entry) fail(err error) {
 	e.Err = errs.Comparable(err)
 	e.Endpoint.SetReadError(err)
+	if err != nil {
+		e.Endpoint.Identify(true) // by its registration, so that Delete keeps a successor
+	}
 }
 
 // State returns the endpoint's state, and the reason for any state other than Active.

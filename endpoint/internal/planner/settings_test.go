@@ -1,6 +1,7 @@
 package planner_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ func TestSettingWarnings(t *testing.T) {
 		w := fixture.New(t, fixture.Options{Transport: fixture.Rewrite(fixture.AzureHost, field, `"applicationSecurityGroups":[{"id":"`+groups+`db"}],`+field)})
 		w.Spec.Tags = map[string]string{"team": "billing", "hidden-link": "set by Azure"}
 		ep := w.Connect(t)
-		bare := ep.Spec()
+		bare := endpoint.Spec{NodeGroup: ep.FullSpec().NodeGroup, EndpointID: w.Spec.EndpointID, SubnetID: w.Spec.SubnetID}
 		bare.MaxReplacements = 1
 		changed := bare
 		changed.Tags = map[string]string{"TEAM": "sales"}
@@ -48,8 +49,8 @@ func TestSettingWarnings(t *testing.T) {
 
 		fixture.Check(t, w.Sim.DisconnectConnection(w.Spec.EndpointID.String()))
 		check("replacement with new values", changed)
-		check("replacement without settings", bare,
-			`the replacement will lose the tag "team=billing" unless you specify it`,
-			"the replacement will lose the application security group "+groups+"db unless you specify it")
+		if _, err := w.Client.Plan(t.Context(), bare, nil); !errors.Is(err, endpoint.ErrUnusable) || !strings.Contains(err.Error(), groups+"db") {
+			t.Errorf("replacement without the group: got the error %v, want ErrUnusable with the group", err)
+		}
 	})
 }

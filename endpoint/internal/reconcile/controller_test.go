@@ -367,14 +367,16 @@ func TestTemporaryErrorOfAChangeHasAPause(t *testing.T) {
 func TestFailedDeletionConfirmsNothingAboutASuccessor(t *testing.T) {
 	withManaged(t, func(t *testing.T, m *managed) {
 		m.Spec.CustomNetworkInterfaceName, m.Spec.MaxReplacements = "tidb-nic", 1
-		m.addUnlisted("10.0.0.8")
+		m.addUnlisted("")
 		fixture.Check(t, m.Sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Status: http.StatusConflict, Code: "ScopeLocked", Times: -1}))
 		if _, err := m.settle(); err == nil || !strings.Contains(err.Error(), "ScopeLocked") {
 			t.Fatalf("got the error %v, want ScopeLocked", err)
 		}
 		m.Sim.ClearFaults()
 		m.DeleteInAzure(t, true)
-		m.addUnlisted("10.0.0.9")
+		_, err := m.Sim.AddEndpoint(simulator.Endpoint{Name: "takes-the-address", SubnetID: m.Spec.SubnetID.String()})
+		fixture.Check(t, err)
+		m.addUnlisted("")
 
 		from := len(m.Sim.Journal())
 		if result, err := m.call(); err != nil || result.Action != endpoint.ActionConfirm || m.ChangesSince(from) != nil {

@@ -79,7 +79,7 @@ func TestFourStepsAdviseConnectForAReplacement(t *testing.T) {
 			spec.MaxReplacements = 1
 			ep, verifyErr := fixture.TakeSteps(ctx, clouds.Client, spec)
 			for _, err := range []error{verifyErr, ep.Accept(ctx, nil), ep.WaitUntilActive(ctx, nil)} {
-				const want = "(use Spec.MaxReplacements). The replacement needs Client.Connect, because CreateEndpoint ignores that field."
+				const want = "(use Spec.MaxReplacements). The replacement needs Client.Connect, because CreateEndpoint ignores that field"
 				if got := remedyOf(t, err); !strings.Contains(got, want) {
 					t.Errorf("%s: got the remedy %q, want %q", state, got, want)
 				}
@@ -110,7 +110,7 @@ func TestFleetsAndReconcileDoNotAdviseConnect(t *testing.T) {
 		for result := range w.Client.PlanAll(ctx, []endpoint.Spec{w.Spec}, nil) {
 			results["PlanAll"] = result.Err
 		}
-		const want = "replace the endpoint with all its settings (use Spec.MaxReplacements). If Terraform"
+		const want = "replace the endpoint (use Spec.MaxReplacements)"
 		for call, err := range results {
 			if got := remedyOf(t, err); !strings.HasPrefix(got, want) {
 				t.Errorf("%s: got the remedy %q, want %q", call, got, want)

@@ -68,7 +68,7 @@ func acceptsDeletion(resp *http.Response) bool {
 	return resp.Request.Method == http.MethodDelete && resp.StatusCode < http.StatusMultipleChoices
 }
 
-// noteLostSettings records the settings of the private endpoint that its replacement does not get.
+// noteLostSettings records the settings of the private endpoint that a later call would not know.
 func (r *Run) noteLostSettings() {
 	lost := model.LostSettings(r.endpoint.Settings(), r.spec)
 	r.effects.Note(r.endpoint.ID, func(e *effects.Endpoint) {

@@ -3,7 +3,6 @@ package runner
 import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
@@ -20,7 +19,9 @@ func (r *Run) tagsForExisting() map[string]string {
 // tagsForNew returns the tags of a new private endpoint. If the run has deleted its predecessor, it has the
 // same owner, or none.
 func (r *Run) tagsForNew() map[string]string {
-	if owner := r.state.Owner; r.replaced || r.state.Deleted.Remove && owner != (ownertag.Owner{}) {
+	// A controller cannot tell that the result of a call was lost, so any call may have deleted a broken endpoint.
+	mayHaveDeleted := r.state.Deleted.Remove || r.caller == model.CallerController && r.state.Former != nil
+	if owner := r.state.Owner; r.replaced || mayHaveDeleted && owner != (ownertag.Owner{}) {
 		return owner.AddTo(r.tagsForExisting())
 	}
 	return r.spec.Tags
@@ -36,17 +37,10 @@ func (r *Run) rememberOwner() {
 	}
 }
 
-// keepOwner records whose endpoint a deletion request may have removed. The successor of an endpoint that
-// somebody else has deleted inherits nothing.
-func (r *Run) keepOwner(mayHaveDeleted bool) {
-	if e, tags := r.endpoint.Tagged(); mayHaveDeleted && r.goal.Keeps() && e.ProvisioningState != "" {
-		r.replaced = true
-		r.state.NoteOwner(ownertag.OwnerOf(tags))
-		r.effects.Note(e.ID, func(o *effects.Endpoint) { o.FormerOwner = r.state.Owner })
-		r.noteLostSettings()
-	} else if !r.state.Deleted.Remove {
-		r.state.NoteOwner(ownertag.Owner{})
-	}
+// sparesOwned reports whether the run must keep an endpoint with these tags if a fleet file owns it. A blocking call
+// selects its endpoint explicitly, and [Run.checkFleetPolicy] guards the deletions of a fleet file.
+func (r *Run) sparesOwned(tags map[string]string) bool {
+	return r.resumable && r.client.fleet == nil && !ownertag.Owns(r.fleetName, tags)
 }
 
 // checkFleetPolicy returns an error if the run removes an endpoint for a named fleet, and must not continue.

@@ -2,11 +2,9 @@ package selection_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/selection"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
-	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 func TestExisting(t *testing.T) {
@@ -107,23 +105,8 @@ func TestFindOrNew(t *testing.T) {
 			situation{endpoints: have(working("a"), working("network")), properties: locate.Properties{Subnet: "SUBNET"}},
 			selects("network"),
 		},
-		"namesake without a replacement": {
+		"namesake at another node group": {
 			situation{endpoints: have(working("a"), atOtherNodeGroup("b"))},
-			selects("a"),
-		},
-		"namesake with a replacement": {
-			situation{endpoints: have(working("a"), atOtherNodeGroup("b")), properties: locate.Properties{MaxReplacements: 1}},
-			fails("pass --node-group"),
-		},
-		"replacement while the cluster disappears": {
-			situation{
-				endpoints: have(working("a")), defaults: inSubscription, properties: locate.Properties{MaxReplacements: 1},
-				fault: afterReads(1, simulator.Fault{Path: "clusters/1", Status: 404, Code: "49900004", Times: -1}),
-			},
-			fails("which --max-replacements could delete"),
-		},
-		"replacement": {
-			situation{endpoints: have(working("a")), properties: locate.Properties{MaxReplacements: 1}},
 			selects("a"),
 		},
 	} {
@@ -135,18 +118,4 @@ func TestFindOrNew(t *testing.T) {
 			}
 		})
 	}
-}
-
-// The registration disappears while the response to the first search is delayed.
-func TestReplacementRequiresBothSearchesToAgree(t *testing.T) {
-	s := situation{endpoints: have(working("b")), properties: locate.Properties{MaxReplacements: 1}}
-	s.run(t, "deleted registration", func(f *fixture) {
-		c := f.clouds.Simulator.Snapshot().Connections[0]
-		f.check(f.clouds.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "privateEndpointConnections", Delay: 30 * time.Second}))
-		_, err := f.clouds.TiDB.BeginDeletePrivateEndpointConnection(f.Context(), c.ClusterID, c.NodeGroupID, c.ID, nil)
-		f.check(err)
-		time.Sleep(50 * time.Second)
-		spec, err := selection.FindOrNew(f.Context(), f.session, f.flags, f.properties, f.argument)
-		f.want(fails("which --max-replacements could delete"), spec.EndpointID.ResourceGroupName, err)
-	})
 }

@@ -69,7 +69,7 @@ func (s Suggester) AfterFleet(ctx context.Context, entries []fleetrun.Item) base
 		}
 	}
 	if len(ids) == 0 {
-		return base.Suggestion{Hint: fleetHint(entries)}
+		return base.Suggestion{}
 	}
 	return s.audit(ctx, "To delete the endpoints of the former cluster before you apply the file again", ids...)
 }

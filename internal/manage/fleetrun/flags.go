@@ -1,6 +1,7 @@
 package fleetrun
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -54,26 +55,22 @@ func (r *Run) unused(flag defaultFlag) bool {
 	return len(r.file.Endpoints) > 0 && !slices.ContainsFunc(r.file.Endpoints, uses)
 }
 
-// UnusedFlags returns a warning for each flag that every entry overrides. [Run.Warnings] includes them.
-func (r *Run) UnusedFlags() (warnings []Warning) {
+// unusedFlags returns a warning for each flag that every entry overrides.
+func (r *Run) unusedFlags() (warnings []Warning) {
 	for _, flag := range r.options.defaultFlags() {
 		if r.unused(flag) {
 			warnings = append(warnings, Warning{Text: failure.Advicef(
-				"every entry overrides --%s; the flag only sets a default, and does not limit which endpoints are connected or deleted", flag.name)})
+				"every entry overrides --%s; the flag only sets a default, and does not limit which endpoints are connected", flag.name)})
 		}
 	}
 	return warnings
 }
 
-// OutsideFlags returns one warning if the run would delete endpoints that a flag seems to exclude. It omits
-// the flags of [Run.UnusedFlags]. [Run.Warnings] does not include this warning, because scripts read that list.
-func (r *Run) OutsideFlags() []Warning {
-	if r.CheckLimit() != nil {
-		return nil // nothing is deleted
-	}
+// checkWithinFlags rejects a run that would delete an endpoint which a flag excludes.
+func (r *Run) checkWithinFlags() error {
 	var flags []string
 	names := map[string]string{} // by resource ID
-	for _, flag := range slices.DeleteFunc(r.options.defaultFlags(), r.unused) {
+	for _, flag := range r.options.defaultFlags() {
 		for _, target := range r.deletions.Targets {
 			if id := target.Spec.EndpointID; target.Err == nil && flag.contradicts(r.placeOf(target.Spec)) {
 				flags, names[id.String()] = append(flags, "--"+flag.name), id.ResourceGroupName+"/"+id.Name
@@ -83,13 +80,17 @@ func (r *Run) OutsideFlags() []Warning {
 	if len(names) == 0 {
 		return nil
 	}
-	text := failure.Advicef("the deletions include endpoints outside %s, because flags only set defaults: ", strings.Join(slices.Compact(flags), " or "))
-	return []Warning{{Text: text + listOf(slices.Collect(maps.Values(names)))}}
+	found := "the deletions include endpoints outside " + strings.Join(slices.Compact(flags), " or ") + ", so nothing was changed: "
+	return problem.Invalid(opPlanDeletions, found+listOf(slices.Collect(maps.Values(names))).String(),
+		`a flag only sets a default. To keep these endpoints, list them in the file and use {PlanOptions.Prune}. `+
+			`If nobody needs them, move the flag's value to "defaults" in the file`)
 }
 
 // placeOf returns where an endpoint to delete is, for comparison with the flags.
 func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
-	s.Cluster, s.NodeGroup = spec.NodeGroup.Cluster, spec.NodeGroup.ID
+	if !r.options.AllClusters {
+		s.Cluster, s.NodeGroup = spec.NodeGroup.Cluster, cmp.Or(spec.NodeGroup.ID, "the default node group")
+	}
 	s.Subscription, s.ResourceGroup = spec.EndpointID.SubscriptionID, spec.EndpointID.ResourceGroupName
 	if r.options.Prune {
 		return s // a move to another subnet ends by pruning the endpoints in the old subnet

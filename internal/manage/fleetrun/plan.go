@@ -90,11 +90,7 @@ func (item *Item) planTags(existing map[string]string) {
 		maps.Copy(item.Tags, item.Spec.Tags)
 		return
 	}
-	for name, value := range existing {
-		if !item.does(endpoint.ActionDeleteEndpoint) || ownertag.Reserved(name) { // a replacement keeps only its owner
-			item.Tags[name] = value
-		}
-	}
+	maps.Copy(item.Tags, existing) // a replacement inherits them
 	if creates || item.does(endpoint.ActionUpdateTags) {
 		item.Tags = locate.MergedTags(item.Tags, ownertag.Without(item.Spec.Tags))
 	}

@@ -79,7 +79,9 @@ func (d *fleetDriver) order(e event) error {
 func (d *fleetDriver) work(ctx context.Context) {
 	reader := d.round.has("reader")
 	if !d.lost {
-		d.fleet.LookNow()
+		for _, m := range d.fleet.Members() {
+			d.fleet.LookNow(m.Spec.EndpointID) // the other drivers also repeat a removal that found a mismatch
+		}
 	}
 	for {
 		fleet := d.fleet

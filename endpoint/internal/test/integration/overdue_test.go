@@ -126,8 +126,9 @@ func newWaitTest(t *testing.T, durations simulator.Durations, removes bool) *wai
 	w.Clouds = fixture.New(t, fixture.Options{Durations: durations, Cluster: simulator.Cluster{JustCreated: durations.ServiceCreation > 0}})
 	w.newClient()
 	if removes {
-		_, err := w.plan(t.Context(), false).Apply(t.Context(), nil)
+		result, err := w.plan(t.Context(), false).Apply(t.Context(), nil)
 		check(t, err)
+		w.Spec.Tags = result.Entries[0].Spec.Tags // a fleet or a controller needs the ownership tags to remove the endpoint
 	}
 	return w
 }

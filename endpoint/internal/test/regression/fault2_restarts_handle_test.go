@@ -23,7 +23,6 @@ func TestNoConnectionStringAfterAnInterruptedDelete(t *testing.T) {
 		time.Sleep(time.Hour)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		//nolint:staticcheck // deprecated, but still supported
 		if err := ep.Delete(ctx, nil); !errors.Is(err, endpoint.ErrInterrupted) || len(w.Simulator.Snapshot().PrivateEndpoints) > 0 {
 			t.Fatalf("got %v, want an interruption after the private endpoint was deleted", err)
 		}

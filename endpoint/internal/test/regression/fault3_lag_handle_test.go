@@ -287,7 +287,7 @@ func TestUnregisterOfARecreatedEndpointWhileBothCloudsLag(t *testing.T) {
 	withTestbed(t, simulator.Options{Record: true}, func(t *testing.T, w testbed) {
 		w.connect(w.Spec)
 		ep := w.handle(w.Client)
-		check(t, ep.Delete(t.Context(), nil)) //nolint:staticcheck // deprecated, but still supported
+		check(t, ep.Delete(t.Context(), nil))
 		check(t, w.Simulator.SetReadLag(simulator.ReadLag{Azure: time.Minute, TiDBCloud: time.Minute, Steady: true}))
 		time.Sleep(time.Hour)
 		w.connectByHand(w.Spec)

@@ -126,7 +126,7 @@ func TestDeleteAfterTheClusterWasDeleted(t *testing.T) {
 		_, err = w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
 		check(t, err)
 		time.Sleep(time.Hour)
-		err = ep.Delete(t.Context(), nil) //nolint:staticcheck // still supported
+		err = ep.Delete(t.Context(), nil)
 		check(t, err)
 		w.wantNothingLeft()
 	})
@@ -361,7 +361,7 @@ func TestRemovalKeepsAWorkingEndpointOfAClusterThatBecomesInvisible(t *testing.T
 			time.Sleep(time.Hour)
 			if name == "Delete" {
 				w.hideCluster()
-				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+				err = ep.Delete(t.Context(), nil)
 			} else {
 				err = w.process(w.on(readsEndpoint(w.Spec)).once().before(w.hideCluster)).Disconnect(t.Context(), w.Spec, nil)
 			}

@@ -328,7 +328,7 @@ func TestRemovalSparesAnAliasOfAServiceWithTheSameName(t *testing.T) {
 	addBubble(cases, "Delete of a working endpoint", func(t *testing.T) {
 		w, client, second := setUp(t)
 		working := w.connect(second)
-		err := w.handle(client).Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := w.handle(client).Delete(t.Context(), nil)
 		if !errors.Is(err, endpoint.ErrMismatch) || !w.works(working) {
 			t.Errorf("Delete returns %v, and the other cluster's endpoint works: %t", err, w.works(working))
 		}

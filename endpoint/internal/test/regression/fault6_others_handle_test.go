@@ -80,7 +80,7 @@ func TestDeleteOfALeftoverSparesANeighborsNewEndpoint(t *testing.T) {
 		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs", AddressPrefix: "10.9.0.0/16"})
 		w.createInAzure(theirs, w.ServiceID)
 		time.Sleep(time.Hour)
-		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := ep.Delete(t.Context(), nil)
 		wantCode(t, err, endpoint.CodeMismatch)
 		w.wantClouds("tidb: Pending ACTIVE")
 	})
@@ -96,7 +96,7 @@ func TestDeleteSparesTheSuccessorOfAPendingRegistration(t *testing.T) {
 		ep, theirs := w.handle(w.clientSeeing("PENDING", "FAILED")), w.Spec
 		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
 		w.createInAzure(theirs, w.ServiceID)
-		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := ep.Delete(t.Context(), nil)
 		if !errors.Is(err, endpoint.ErrMismatch) || len(w.Simulator.Snapshot().PrivateEndpoints) == 0 {
 			t.Errorf("got %v, want a mismatch that keeps the other team's endpoint", err)
 		}
@@ -124,7 +124,7 @@ func TestDeleteOfALeftoverSparesANeighborWhileTiDBCloudLags(t *testing.T) {
 		check(t, old.Unregister(t.Context(), nil))
 		w.register(theirs, created.PrivateIPAddress)
 		time.Sleep(95*time.Second - time.Since(start))
-		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := ep.Delete(t.Context(), nil)
 		wantCode(t, err, endpoint.CodeMismatch)
 		w.wantClouds("tidb: Approved ACTIVE")
 	})
@@ -143,7 +143,7 @@ func TestAcceptOfAPendingLeftoverAdoptsNoNeighbor(t *testing.T) {
 		time.Sleep(130 * time.Second)
 		w.createInAzure(theirs, w.ServiceID)
 		check(t, ep.Accept(t.Context(), nil))
-		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := ep.Delete(t.Context(), nil)
 		wantCode(t, err, endpoint.CodeMismatch)
 		w.wantClouds("tidb: Pending FAILED")
 	})
@@ -160,7 +160,7 @@ func TestDeleteOfALeftoverReportsThatTheRegistrationRemains(t *testing.T) {
 		ep, theirs := w.handle(w.Client), w.Spec
 		theirs.SubnetID = w.subnet(simulator.VirtualNetwork{Name: "theirs"})
 		w.createInAzure(theirs, w.ServiceID)
-		err := ep.Delete(t.Context(), nil) //nolint:staticcheck // deprecated, but still supported
+		err := ep.Delete(t.Context(), nil)
 		if !errors.Is(err, endpoint.ErrMismatch) {
 			t.Fatalf("got %v, want a mismatch", err)
 		}
@@ -187,14 +187,13 @@ func TestDeleteSparesAnEndpointThatItHasSeenAtAnotherCluster(t *testing.T) {
 		w.reject(theirs)
 		time.Sleep(time.Hour)
 		ep := w.handle(w.Client)
-		//nolint:staticcheck // the deprecated method must stay safe
 		if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
 			t.Fatal("the first Delete returns", err)
 		}
 		_, err := w.TiDB.BeginDeleteCluster(t.Context(), w.Spec.NodeGroup.Cluster, nil)
 		check(t, err)
 		time.Sleep(time.Hour)
-		err = ep.Delete(t.Context(), nil) //nolint:staticcheck // the deprecated method must stay safe
+		err = ep.Delete(t.Context(), nil)
 		wantCode(t, err, endpoint.CodeMismatch)
 		w.wantClouds("tidb: Rejected DISCOVERED")
 	})
@@ -268,7 +267,6 @@ func TestDeleteSparesARejectedEndpointOfAnotherCluster(t *testing.T) {
 		w.connect(theirs)
 		w.reject(theirs)
 		time.Sleep(time.Hour)
-		//nolint:staticcheck // the deprecated method must stay safe
 		if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) || len(w.Simulator.Snapshot().PrivateEndpoints) != 1 {
 			t.Errorf("the error is %v and %s remain, want ErrMismatch and the other team's endpoint", err, w.remains())
 		}

@@ -145,7 +145,7 @@ func TestRemovalSparesASuccessorAfterOneWrongServiceRead(t *testing.T) {
 			wrong.enable(true)
 			var err error
 			if call == "Delete" {
-				err = ep.Delete(t.Context(), nil) //nolint:staticcheck // still supported
+				err = ep.Delete(t.Context(), nil)
 			} else {
 				err = client.Disconnect(t.Context(), w.Spec, nil)
 			}

@@ -62,7 +62,7 @@ func TestAuditCountsTheAgeOfAListFromItsRequest(t *testing.T) {
 			t.Fatal("when the audit ends, the registration is", state)
 		}
 		wantFindings(t, audit, "pe-0: Duplicate; pe-0: NotRegistered; pe-1: Duplicate; "+
-			"pe-1: NotRegistered; pe-2: Duplicate, safe in azure; "+
+			"pe-1: NotRegistered; pe-2: Duplicate; "+
 			"pe-2: NotRegistered, safe in azure")
 	})
 }
@@ -138,7 +138,7 @@ func TestAuditSparesAnAliasThatAnotherClusterIsAccepting(t *testing.T) {
 		if state := w.stateOf(registration); state != "ACTIVE" {
 			t.Fatal("when the audit ends, the registration is", state)
 		}
-		wantFindings(t, audit, "tidb: Contradiction; tidb: Duplicate; zz-forgotten: Duplicate, safe in azure; "+
+		wantFindings(t, audit, "tidb: Contradiction; tidb: Duplicate; zz-forgotten: Duplicate; "+
 			"zz-forgotten: NotRegistered, safe in azure")
 	})
 }

@@ -129,7 +129,7 @@ func (w testbed) call(ep *endpoint.Endpoint, method string) error {
 	case "Unregister":
 		return ep.Unregister(ctx, nil)
 	case "Delete":
-		return ep.Delete(ctx, nil) //nolint:staticcheck // deprecated, but still supported
+		return ep.Delete(ctx, nil)
 	}
 	panic("unknown method " + method)
 }

@@ -62,7 +62,7 @@ var calls = map[string]call{
 	"Endpoint.Reject":            {"Discovered", func(b *testbed) (any, error) { return nil, b.handle.Reject(b.ctx, nil) }},
 	"Endpoint.Unregister":        {"other node group", func(b *testbed) (any, error) { return nil, b.handle.Unregister(b.ctx, nil) }},
 	"Endpoint.Unregister NoWait": {"Active", (*testbed).withdraw},
-	"Endpoint.Delete":            {"Failed", func(b *testbed) (any, error) { return nil, b.handle.Delete(b.ctx, nil) }}, //nolint:staticcheck // the rule covers deprecated calls too
+	"Endpoint.Delete":            {"Failed", func(b *testbed) (any, error) { return nil, b.handle.Delete(b.ctx, nil) }},
 
 	"Export":              {"WrongAddress", func(b *testbed) (any, error) { return fleetfile.Export(b.ctx, b.client, nil) }},
 	"NewPlan":             {"locked", func(b *testbed) (any, error) { return b.planFile(fleetfile.PlanOptions{Delete: true}) }},

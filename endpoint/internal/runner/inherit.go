@@ -1,0 +1,86 @@
+package runner
+
+import (
+	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// inheritance returns what a replacement would take from the private endpoint in the last read. It returns nil
+// unless that endpoint is broken and the run may delete it.
+func (r *Run) inheritance() *model.Inherited {
+	if allowed := r.spec.MaxReplacements > 0 || r.state.Replacing; !allowed || !r.goal.Keeps() {
+		return nil
+	}
+	e := r.endpoint.Snapshot()
+	defect := model.Judge(model.Spec{}, r.service.Snapshot(), e, r.state.Paired).Defect
+	if defect == model.DefectNone || defect == model.DefectOutdated || e.ProvisioningState == privatelink.ProvisioningStateDeleting {
+		return nil
+	}
+	return r.endpoint.Inherited(r.spec)
+}
+
+// loss returns what a replacement could not keep. The settings that affect traffic must be in the spec or in
+// saved state, so that no interruption can lose them.
+func (r *Run) loss() decide.Loss {
+	former := r.inheritance()
+	if former == nil {
+		return decide.Loss{}
+	}
+	if address := r.endpoint.Settings().PrivateIPAddress; address != "" && r.spec.PrivateIPAddress == "" {
+		return decide.Loss{
+			Found:  "the new endpoint would lose the static IP address " + address,
+			Remedy: "specify that IP address[ with {Spec.PrivateIPAddress}], then try again",
+		}
+	}
+	if len(former.Groups) > 0 && !r.resumable {
+		return decide.Loss{
+			Found:  "the new endpoint would not be in application security group " + strings.Join(former.Groups, " or "),
+			Remedy: "specify each of the endpoint's application security groups, then try again",
+		}
+	}
+	_, tags := r.endpoint.Tagged()
+	request := r.spec.SampleParameters()
+	request.Tags = ownertag.OwnerOf(tags).AddTo(r.tagsForExisting())
+	if err := former.AddTo(request).Validate(); err != nil {
+		return decide.Loss{
+			Found:  "its settings and the specified settings are invalid together: " + errs.Found(err),
+			Remedy: "specify fewer tags, or remove the settings that you do not need from the endpoint in Azure, then try again",
+		}
+	}
+	return decide.Loss{}
+}
+
+// rememberSettings saves the settings while a replacement is due, in case the step that deletes the endpoint is lost.
+func (r *Run) rememberSettings(now decide.Situation) {
+	if !r.resumable {
+		return
+	}
+	former := r.inheritance()
+	stays := r.endpoint.HasSettings() && now.Endpoint.ProvisioningState != privatelink.ProvisioningStateDeleting
+	switch {
+	case former != nil && now.Loss == decide.Loss{}:
+		r.state.NoteFormer(former)
+	case r.state.Action == model.ActionNone, stays && !r.state.Deleted.Remove:
+		r.state.NoteFormer(nil)
+	}
+}
+
+// notePredecessor records the owner and the settings of the endpoint that a deletion request may have removed.
+func (r *Run) notePredecessor(mayHaveDeleted bool) {
+	if e, tags := r.endpoint.Tagged(); mayHaveDeleted && r.goal.Keeps() && e.ProvisioningState != "" {
+		r.replaced = true
+		r.state.NoteOwner(ownertag.OwnerOf(tags))
+		r.state.NoteFormer(r.endpoint.Inherited(r.spec))
+		r.effects.Note(e.ID, func(o *effects.Endpoint) { o.FormerOwner = r.state.Owner })
+		r.noteLostSettings()
+	} else if !r.state.Deleted.Remove { // the successor of an endpoint that somebody else has deleted inherits nothing
+		r.state.NoteOwner(ownertag.Owner{})
+		r.state.NoteFormer(nil)
+	}
+}

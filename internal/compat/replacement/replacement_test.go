@@ -1,0 +1,114 @@
+// Package replacement resumes the fleets and reconciliations that 4f40f9d1 saved during a replacement. That release
+// saved no settings, so the new endpoint must get them from Azure. Package loader cannot test this, because the rollback
+// check runs it with that release.
+package replacement
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// moment has either a fleet, or a spec and a result of Reconcile.
+type moment struct {
+	State  json.RawMessage // of the simulator
+	Fleet  json.RawMessage
+	Spec   endpoint.Spec
+	Result endpoint.Reconciliation
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (m moment) finish(t *testing.T, client *endpoint.Client) {
+	var fleet endpoint.Fleet
+	if m.Fleet != nil {
+		check(t, json.Unmarshal(m.Fleet, &fleet))
+	}
+	for i := range 300 {
+		if m.Fleet == nil {
+			result, err := client.Reconcile(t.Context(), m.Spec, &endpoint.ReconcileOptions{State: m.Result.State})
+			if check(t, err); result.Action == endpoint.ActionNone {
+				return
+			}
+			m.Result = result
+			time.Sleep(result.After)
+			continue
+		}
+		step, err := client.StepFleet(t.Context(), &fleet, &endpoint.StepFleetOptions{Resumed: i == 0})
+		if check(t, err); step.Ready == fleet.Len() {
+			return
+		}
+		time.Sleep(time.Until(step.Next))
+	}
+	t.Fatal("the work does not end")
+}
+
+// rejected returns the rejected endpoint that the release has not deleted yet, if there is one.
+func rejected(t *testing.T, sim *simulator.Simulator) (privatelink.PrivateEndpointID, bool) {
+	for _, e := range sim.Snapshot().PrivateEndpoints {
+		dead := e.ConnectionStatus == "Rejected" || e.ConnectionStatus == "Disconnected"
+		if name := path.Base(e.ID); dead && e.ProvisioningState == "Succeeded" && (name == "rejected" || name == "orders") {
+			id, err := privatelink.ParsePrivateEndpointID(e.ID)
+			check(t, err)
+			return id, true
+		}
+	}
+	return privatelink.PrivateEndpointID{}, false
+}
+
+func TestReplacementResumesAndKeepsTags(t *testing.T) {
+	for _, name := range []string{"fleets", "reconciliations"} {
+		data, err := os.ReadFile("../4f40f9d1/data/" + name + ".json.gz")
+		check(t, err)
+		zip, err := gzip.NewReader(bytes.NewReader(data))
+		check(t, err)
+		var moments []moment
+		check(t, json.NewDecoder(zip).Decode(&moments))
+		tested := 0
+		for i, m := range moments {
+			t.Run(fmt.Sprint(name, " after step ", i), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					sim, err := simulator.Load(bytes.NewReader(m.State), nil)
+					check(t, err)
+					time.Sleep(time.Until(sim.Now()))
+					sim, err = simulator.Load(bytes.NewReader(m.State), nil)
+					check(t, err)
+					id, ok := rejected(t, sim)
+					if !ok {
+						t.Skip("no endpoint awaits its deletion")
+					}
+					tested++
+					clouds := endpointtest.ForTest(t, &endpointtest.Options{World: sim})
+					_, err = clouds.Azure.BeginUpdatePrivateEndpointTags(t.Context(), id, map[string]string{"policy": "kept"}, nil)
+					check(t, err)
+					time.Sleep(time.Minute)
+
+					m.finish(t, clouds.Client)
+					e, err := clouds.Azure.GetPrivateEndpoint(t.Context(), id, nil)
+					if check(t, err); e.Connections[0].Status != privatelink.ConnectionStatusApproved || e.Tags["policy"] != "kept" {
+						t.Errorf("got %+v, want an approved endpoint with the tag", e)
+					}
+				})
+			})
+		}
+		if tested == 0 {
+			t.Errorf("no record of %s is in the middle of a replacement", name)
+		}
+	}
+}
