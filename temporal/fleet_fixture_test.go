@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
@@ -61,6 +62,16 @@ func (d *drivenFleet) staticSpec() endpoint.Spec {
 
 func (d *drivenFleet) privateEndpoints() int {
 	return len(d.clouds.Simulator.Snapshot().PrivateEndpoints)
+}
+
+// tagsOf returns the tags of the private endpoint with a resource ID.
+func (d *drivenFleet) tagsOf(resourceID string) map[string]string {
+	d.t.Helper()
+	id, err := privatelink.ParsePrivateEndpointID(resourceID)
+	d.must(err)
+	e, err := d.clouds.Azure.GetPrivateEndpoint(d.t.Context(), id, &privatelink.GetPrivateEndpointOptions{SkipPrivateIPAddress: true})
+	d.must(err)
+	return e.Tags
 }
 
 func (d *drivenFleet) must(err error) {

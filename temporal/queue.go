@@ -92,7 +92,8 @@ func (s *sequence) then(later *sequence) *sequence {
 	if len(s.specs) <= maxSpecs {
 		return s
 	}
-	// The first specs decide what is removed, and the last ones what is wanted.
+	// Only the histories of earlier releases have more specs. The first specs decide what is removed, and the
+	// last ones what is wanted.
 	short := &sequence{id: s.id, withdrawn: s.withdrawn}
 	for s.calls != "" {
 		if call, spec := s.next(); call != callSet || len(short.specs) < maxSpecs/2 || len(s.specs) < maxSpecs/2 {

@@ -33,12 +33,11 @@ func (c changes) apply(fleet *endpoint.Fleet) (refused []Member, unknown []Endpo
 			unknown = append(unknown, s.id)
 		}
 	}
-	ids := flat.Look
 	if flat.LookAll {
-		ids = slices.Concat(ids, safeToRetry(fleet))
+		fleet.LookNow()
 	}
-	if len(ids) > 0 {
-		fleet.LookNow(ids...)
+	if len(flat.Look) > 0 {
+		fleet.LookNow(flat.Look...)
 	}
 	return refused, unknown
 }

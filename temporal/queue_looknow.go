@@ -1,7 +1,6 @@
 package temporal
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -89,15 +88,4 @@ func (l looks) repeatLost(fleet *endpoint.Fleet) {
 		fleet.LookNow(ids...)
 		reload(fleet)
 	}
-}
-
-// safeToRetry returns all members except those whose removal has found somebody else's endpoint. Operators
-// check a whole fleet after a restart, and that must not delete whatever has the name by then.
-func safeToRetry(fleet *endpoint.Fleet) (ids []EndpointID) {
-	for _, m := range fleet.Members() {
-		if !m.Removing || !errors.Is(m.Err, endpoint.ErrMismatch) {
-			ids = append(ids, m.Spec.EndpointID)
-		}
-	}
-	return ids
 }

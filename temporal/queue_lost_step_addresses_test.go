@@ -121,7 +121,7 @@ func removedAfterASkippedSet(t *testing.T) *drivenFleet {
 	mistyped.EndpointID.Name = "mistyped"
 	mistype := func(clusters ...string) {
 		for _, mistyped.NodeGroup.Cluster = range clusters {
-			d.setSpec(mistyped)
+			d.set([]endpoint.Spec{mistyped}, Config{}) // earlier releases accepted a seventh spec
 		}
 	}
 	mistype("401", "402", "403")
@@ -156,7 +156,7 @@ func TestRemoveAfterASkippedSetOfALostStepFails(t *testing.T) {
 		}
 		dynamic := d.clouds.Spec
 		dynamic.EndpointID.Name, dynamic.NodeGroup.Cluster = "mistyped", "406"
-		d.setSpec(dynamic)
+		d.set([]endpoint.Spec{dynamic}, Config{}) // a seventh spec again, while the step is running
 		d.setSpec(failed.Spec)
 		d.remove()
 		if running {

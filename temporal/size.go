@@ -20,6 +20,12 @@ const (
 	// stateSize is the allowance for a member's state in the compressed fleet, in bytes. An idle
 	// member needs about 65 (measured), and a member with an error needs more.
 	stateSize = 110
+	// repairSize is the allowance for each other member, in case all endpoints break at once. A member whose replacement
+	// waits needs about 16 bytes (measured), and the rest is for the replacements in progress.
+	repairSize = 45
+	// maxGrowth is how much one step may add to the compressed fleet for replacements, in bytes. It comes out of spare,
+	// because the calls that arrive during a step are validated against the fleet before that step.
+	maxGrowth = 16 << 10
 	// maxMembers is the maximum number of endpoints in one workflow.
 	maxMembers = 10_000
 )
@@ -37,24 +43,26 @@ func checkArgument[T any](op, what string, all []T) error {
 // checkSize returns an error if the specs would make the input of the next step too large. That
 // input contains the fleet and all pending changes. The fleet argument has those changes applied.
 func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
-	known, states := map[string]bool{}, 0
+	known, reserved := map[string]bool{}, 0
 	for _, m := range fleet.Members() {
 		known[key(m.Spec.EndpointID)] = true
 		if m.Looked.IsZero() {
-			states++
+			reserved += stateSize
+		} else {
+			reserved += repairSize
 		}
 	}
 	for _, spec := range specs {
 		if id := key(spec.EndpointID); !known[id] {
 			known[id] = true
-			states++
+			reserved += stateSize
 		}
 	}
 	if len(known) > maxMembers {
 		return tooLarge("set specs", fmt.Sprintf("the fleet would have %d endpoints", len(known)),
 			fmt.Sprintf("use another API key for the endpoints that exceed the limit of %d", maxMembers))
 	}
-	size, err := e.sizeWith(change{Set: specs}, states)
+	size, err := e.sizeWith(change{Set: specs}, reserved)
 	if err != nil || size <= maxPayload-spare {
 		return err
 	}
@@ -79,10 +87,9 @@ func (e *entity) checkChange(op string, ids []EndpointID, one change) error {
 		"pass fewer IDs per call, and wait between the calls until no changes are pending")
 }
 
-// sizeWith returns the encoded size of the fleet and its changes, with one more change and with room for the
-// states of new members.
-func (e *entity) sizeWith(one change, states int) (int, error) {
-	size := len(e.Fleet) + states*stateSize
+// sizeWith returns the encoded size of the fleet and its changes, with one more change and some reserved bytes.
+func (e *entity) sizeWith(one change, reserved int) (int, error) {
+	size := len(e.Fleet) + reserved
 	for _, all := range []changes{e.taken, e.Changes.with(one)} {
 		if len(all) == 0 {
 			continue
@@ -94,6 +101,12 @@ func (e *entity) sizeWith(one change, states int) (int, error) {
 		size += len(p)
 	}
 	return base64.StdEncoding.EncodedLen(size), nil
+}
+
+// fitsAfter reports whether a step that began with the fleet before has room for the replacements in fleet.
+func fitsAfter(before packed, fleet *endpoint.Fleet) bool {
+	after, err := pack(fleet)
+	return err == nil && len(after) <= min(len(before)+maxGrowth, base64.StdEncoding.DecodedLen(maxPayload-spare))
 }
 
 func tooLarge(op, found, remedy string) error {
