@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"os"
 	"strings"
 	"time"
@@ -52,8 +53,15 @@ func newAzure() (*privatelink.Client, error) {
 			cloud.ResourceManager: {Endpoint: simulated, Audience: simulated},
 		}}
 	}
+	signIn := options
+	signIn.Transport = &http.Client{CheckRedirect: func(_ *http.Request, via []*http.Request) error {
+		if via[0].Method == http.MethodPost || len(via) >= 10 {
+			return http.ErrUseLastResponse // a redirected POST would send the client secret again
+		}
+		return nil
+	}}
 	credential, err := azidentity.NewDefaultAzureCredential(&azidentity.DefaultAzureCredentialOptions{
-		ClientOptions: options, DisableInstanceDiscovery: simulated != "",
+		ClientOptions: signIn, DisableInstanceDiscovery: simulated != "",
 	})
 	if err != nil {
 		return nil, err
