@@ -2,7 +2,6 @@ package endpoint
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
@@ -40,7 +39,7 @@ func (c *Client) FindCluster(ctx context.Context, idOrName string, _ *FindCluste
 	var skipped error
 	organization := inventory.Organization{TiDB: c.TiDB(), Skipped: func(err error) { skipped = err }}
 	cluster, err := organization.FindCluster(ctx, idOrName)
-	if err == nil || skipped == nil || errors.Is(err, ErrTemporary) {
+	if err == nil || skipped == nil {
 		return cluster, err
 	}
 	return cluster, errs.WithNote(err, skipped.Error())

@@ -30,7 +30,7 @@ func TestGetToleratesWhatItDoesNotKnow(t *testing.T) {
 		name, body string
 		want       privatelink.PrivateEndpoint
 	}{
-		{"empty object", `{}`, privatelink.PrivateEndpoint{ID: endpointID}},
+		{"no properties", `{"properties":{}}`, privatelink.PrivateEndpoint{ID: endpointID}},
 		{"nulls", `{"id":null,"location":null,"tags":{"a":null},"properties":{"subnet":null,"networkInterfaces":[],"manualPrivateLinkServiceConnections":[null],"customDnsConfigs":[null]}}`,
 			privatelink.PrivateEndpoint{ID: endpointID, Tags: map[string]string{"a": ""}, Connections: []privatelink.Connection{{Manual: true}}}},
 		{"unknown values", `{"new":1,"location":"East US 2","properties":{"provisioningState":"Paused","privateLinkServiceConnections":[{"name":"c","properties":{"privateLinkServiceConnectionState":{"status":"Frozen"}}}]}}`,
@@ -103,7 +103,7 @@ func TestConcurrentUse(t *testing.T) {
 	t.Parallel()
 	transport := &script{}
 	for range 8 {
-		transport.replies = append(transport.replies, reply{"GET " + endpointPath, 200, nil, `{}`})
+		transport.replies = append(transport.replies, reply{"GET " + endpointPath, 200, nil, `{"properties":{}}`})
 	}
 	client := newClient(transport)
 	var wg sync.WaitGroup

@@ -47,7 +47,7 @@ func TestNewClientEndpoint(t *testing.T) {
 			options.InsecureAllowCredentialWithHTTP = test.http
 			options.Transport = transportFunc(func(req *http.Request) (*http.Response, error) {
 				got = req.URL.String()
-				return reply{Body: "{}"}.response(req), nil
+				return reply{Body: `{"clusterId":"1"}`}.response(req), nil
 			})
 			client, err := tidbcloud.NewClient(newCredential(t), options)
 			if test.want == "" {

@@ -191,7 +191,7 @@ func TestRateLimitKeepsItsOrder(t *testing.T) {
 			if len(order) <= 2 {
 				return reply{Status: 429, Body: `{"code":49900007,"message":"no","details":[]}`, Header: header}
 			}
-			return reply{Status: 200, Body: `{}`, Header: header}
+			return reply{Status: 200, Body: `{"state":"ACTIVE"}`, Header: header}
 		}}
 		client := newClient(t, service)
 		var running sync.WaitGroup

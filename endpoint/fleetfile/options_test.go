@@ -243,7 +243,7 @@ func TestPlannedDeletionWarnsOfALock(t *testing.T) {
 
 func TestEditingAPlanDoesNotAffectApply(t *testing.T) {
 	test(t, simulator.Options{}, func(f fixture) {
-		f.addOwned("a", "shop", f.Spec.NodeGroup.Cluster)
+		f.addSecurityGroup(f.Spec.ID().Name)
 		group := strings.Replace(f.Spec.ID().String(), "privateEndpoints", "applicationSecurityGroups", 1)
 		file := f.shop("a")
 		file.Endpoints[0].ApplicationSecurityGroups = []string{group}

@@ -22,7 +22,7 @@ func TestTimeoutNamesAnEarlierCertificateError(t *testing.T) {
 			}
 			return nil, &tls.CertificateVerificationError{Err: x509.UnknownAuthorityError{}}
 		}
-		const want = "timed out; the TLS certificate of iam.tidbapi.com could not be verified\n"
+		const want = "timed out; the TLS certificate of dedicated.tidbapi.com could not be verified\n"
 		if got := s.play("> audit --timeout 3s\n"); !strings.Contains(got, want) {
 			t.Errorf("want %q, got\n%s", want, got)
 		}

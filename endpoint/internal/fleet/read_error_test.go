@@ -66,9 +66,10 @@ func TestReadErrorOfAFirstReadEndsWithTheFailure(t *testing.T) {
 	for name, test := range map[string]struct {
 		region string // of the subnet
 		want   error  // after the recovery
+		unread endpoint.Code
 	}{
 		"valid spec":                      {},
-		"spec that the preflight rejects": {"japaneast", endpoint.ErrMismatch},
+		"spec that the preflight rejects": {"japaneast", endpoint.ErrMismatch, endpoint.CodeMismatch},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -85,8 +86,8 @@ func TestReadErrorOfAFirstReadEndsWithTheFailure(t *testing.T) {
 				}
 				w.Sim.ClearFaults()
 				fleet.LookNow()
-				if m := settleMember(t, w.Client, &fleet); !errors.Is(m.Err, test.want) || m.Endpoint.ReadError != "" {
-					t.Errorf("got %v and the read error %q, want %v and none", m.Err, m.Endpoint.ReadError, test.want)
+				if m := settleMember(t, w.Client, &fleet); !errors.Is(m.Err, test.want) || m.Endpoint.ReadError != test.unread {
+					t.Errorf("got %v and the read error %q, want %v and %q", m.Err, m.Endpoint.ReadError, test.want, test.unread)
 				}
 			})
 		})
@@ -121,8 +122,9 @@ func TestListThatWaitsForTheRateLimitIsNoFailedRead(t *testing.T) {
 		fixture.Check(t, fleet.Set(w.Spec))
 		step, err := w.Client.StepFleet(t.Context(), &fleet, &endpoint.StepFleetOptions{Reserve: 95})
 		fixture.Check(t, err)
-		if got := fleet.Members()[0].Endpoint; step.Requests != 0 || got != (endpoint.EndpointSnapshot{ID: w.Spec.ID()}) {
-			t.Errorf("got %d requests and %+v, want no request and only an ID", step.Requests, got)
+		want := endpoint.EndpointSnapshot{ID: w.Spec.ID(), ReadError: endpoint.CodeNotReady} // as for any member that was not read
+		if got := fleet.Members()[0].Endpoint; step.Requests != 0 || got != want {
+			t.Errorf("got %d requests and %+v, want no request and %+v", step.Requests, got, want)
 		}
 	})
 }

@@ -7,14 +7,11 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 )
 
-func TestSettingWarnings(t *testing.T) {
+func TestPlanComparesSecurityGroups(t *testing.T) {
 	t.Parallel()
 	const groups = "/subscriptions/00000000-0000-0000-0000-000000000000/resourceGroups/network/providers/Microsoft.Network/applicationSecurityGroups/"
 	synctest.Test(t, func(t *testing.T) {
@@ -28,20 +25,21 @@ func TestSettingWarnings(t *testing.T) {
 		changed.Tags = map[string]string{"TEAM": "sales"}
 		changed.ApplicationSecurityGroupIDs = []string{" " + strings.ToUpper(groups+"db"), groups + "web"}
 
-		check := func(name string, spec endpoint.Spec, want ...string) {
+		check := func(name string, spec endpoint.Spec) {
 			t.Helper()
 			plan, err := w.Client.Plan(t.Context(), spec, nil)
 			fixture.Check(t, err)
 			got := slices.DeleteFunc(plan.Warnings, func(warning string) bool {
 				return strings.Contains(warning, "filter no traffic") || strings.HasPrefix(warning, "this plan is based on one read") || strings.HasPrefix(warning, "the tags in Azure differ")
 			})
-			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("%s (-want +got):\n%s", name, diff)
+			if len(got) > 0 {
+				t.Errorf("%s: got the warnings %q", name, got)
 			}
 		}
 		check("working endpoint", bare)
-		check("another group for a working endpoint", changed,
-			"the endpoint is not in application security group "+groups+"web; groups apply only to a new endpoint, so attach it in Azure")
+		if _, err := w.Client.Plan(t.Context(), changed, nil); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "security group "+groups+"web") {
+			t.Errorf("another group for a working endpoint: got the error %v, want ErrMismatch with only that group", err)
+		}
 		removal, err := w.Client.PlanDisconnect(t.Context(), changed, nil)
 		if err != nil || len(removal.Warnings) > 0 {
 			t.Errorf("PlanDisconnect: warnings %q, error %v", removal.Warnings, err)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -68,19 +67,17 @@ func (o *options) load(a *base.App) (*fleetdoc.File, error) {
 	return file, problem.InArgument("--file "+o.file.path, o.CheckFile(file))
 }
 
-// fileFlag is the value of --file. The last value applies, as with every other flag.
-type fileFlag struct {
-	path    string
-	ignored []string // the earlier values
-}
+// fileFlag is the value of --file. Unlike other flags, it rejects a second value, because kubectl users expect
+// both files to apply.
+type fileFlag struct{ path string }
 
 func (f *fileFlag) String() string { return f.path }
 func (f *fileFlag) Type() string   { return "string" }
 func (f *fileFlag) Set(path string) error {
-	if f.path != "" {
-		f.ignored = append(f.ignored, f.path)
+	if f.path != "" && f.path != path {
+		return errors.New("only one file can be applied; run the command once for each fleet, and list all of a fleet's endpoints in one file")
 	}
-	f.path, f.ignored = path, slices.DeleteFunc(f.ignored, func(other string) bool { return other == path })
+	f.path = path
 	return nil
 }
 

@@ -2,7 +2,6 @@ package fleetcmd
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
@@ -12,14 +11,9 @@ import (
 
 // warnings returns all warnings so far.
 func (c *command) warnings() []string {
-	all := c.worded(slices.DeleteFunc(c.run.Warnings(), func(w fleetrun.Warning) bool {
+	return c.worded(slices.DeleteFunc(c.run.Warnings(), func(w fleetrun.Warning) bool {
 		return w.IsItemError() && c.app.OneScreen() // a screen ends with every cause
 	}))
-	if len(c.file.ignored) == 0 {
-		return all
-	}
-	ignored := strings.Join(c.file.ignored, ", ") + ": ignored, because only the last --file applies; run the command once for each fleet, and list all of a fleet's endpoints in one file"
-	return append([]string{ignored}, all...)
 }
 
 // worded returns warnings with flags and commands instead of Go names.
