@@ -39,6 +39,8 @@ func TestMistakes(t *testing.T) {
 	t.Parallel()
 	for selection, want := range map[Selection]string{
 		{Method: "put, Delete"}:                                           "",
+		{Path: "resourceGroups/**", Later: true}:                          "",
+		{Path: "deployments/*"}:                                           "",
 		{Method: "ANY"}:                                                   "",
 		{Path: "networkInterfaces/orders.*"}:                              "",
 		{Path: "subnet1"}:                                                 "",

@@ -68,6 +68,8 @@ func (s Selection) pathProblem() string {
 		return ""
 	case slices.ContainsFunc(p.segments, isForeign):
 		return "can never match: a pattern is not a regular expression or a list, so write * for one segment and ** for several"
+	case s.Later && p.selectsContainer():
+		return "selects a deployment or a resource group, whose operation cannot be failed: select one of its resources"
 	case s.canMatch(p):
 		return ""
 	}
@@ -81,6 +83,12 @@ func (s Selection) pathProblem() string {
 		}
 	}
 	return problem + ": use a pattern such as privateEndpoints/* or /v1beta1/**"
+}
+
+// selectsContainer reports whether the pattern ends with a deployment or a resource group.
+func (p Path) selectsContainer() bool {
+	n := len(p.segments)
+	return n > 1 && p.segments[n-1] != "**" && slices.Contains([]string{"deployments", "resourcegroups"}, p.segments[n-2])
 }
 
 // canMatch reports whether the pattern covers a route that the other fields select.
