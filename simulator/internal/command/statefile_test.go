@@ -189,6 +189,13 @@ func TestStateFileIsNotLimitedByRecordBytes(t *testing.T) {
 	}
 }
 
+func TestLargeExportIsImportedWithAStateFile(t *testing.T) {
+	t.Parallel()
+	p := newInProcess(t, "-state", filepath.Join(t.TempDir(), "state.json"), "-record-bytes", "2000")
+	padding := strings.Repeat(" ", 2<<20)
+	p.want(200, "PUT", "/_sim/state", padding+p.want(200, "GET", "/_sim/state", ""))
+}
+
 // TestWorldWithoutClusters is saved and started from like any other.
 func TestWorldWithoutClusters(t *testing.T) {
 	t.Parallel()
