@@ -178,3 +178,35 @@ func TestReferenceNeedsPermissionToRead(t *testing.T) {
 	u.sim.Advance(time.Hour)
 	u.send("GET", u.providers+"Microsoft.Resources/deployments/main?api-version=2025-04-01", "", 200, `"code":"AuthorizationFailed"`)
 }
+
+func TestTemplateReadsAnExtensionResourceLikeAGet(t *testing.T) {
+	t.Parallel()
+	const lock = `"languageVersion":"2.0","resources":{"k":{"type":"Microsoft.Authorization/locks","apiVersion":"2020-05-01","name":"k",
+		"scope":"Microsoft.Network/networkSecurityGroups/g","existing":true}`
+	const path = "$NET/networkSecurityGroups/g/providers/Microsoft.Authorization/locks/k?api-version=2020-05-01"
+	for name, template := range map[string]string{
+		"reference": lock + `},"outputs":{"o":{"type":"string","value":"[reference('k').level]"}}`,
+		"dependsOn": lock + `,"t":` + networkResource("routeTables", "t", `"dependsOn":["k"]`) + `}`,
+	} {
+		for _, test := range []struct {
+			action string
+			status int
+			want   string
+		}{
+			{"Microsoft.Authorization/locks/read", 200, `"provisioningState":"Succeeded"`},
+			{"Microsoft.Network/*", 403, "action 'Microsoft.Authorization/locks/read'"},
+		} {
+			t.Run(name+" with "+test.action, func(t *testing.T) {
+				t.Parallel()
+				u := newAzureUser(t)
+				u.create("$NET/networkSecurityGroups/g", `{"location":"eastus2"}`)
+				u.create(path, `{"properties":{"level":"CanNotDelete"}}`)
+				u.limitTo("Deployer", "Microsoft.Resources/*", "Microsoft.Network/routeTables/write", test.action)
+				u.send("GET", path, "", test.status, "")
+				u.begin("", template)
+				u.sim.Advance(time.Hour)
+				u.send("GET", u.providers+"Microsoft.Resources/deployments/main?api-version=2025-04-01", "", 200, test.want)
+			})
+		}
+	}
+}

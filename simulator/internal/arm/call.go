@@ -85,10 +85,7 @@ func (c *Call) decide() kernel.Reply {
 		c.Principal = nil // the call is not to be replayed
 		return c.Fail(err)
 	}
-	typ, handle := c.FindRoute()
-	if c.extension != nil {
-		typ, handle = c.extensionRoute(handle != nil)
-	}
+	typ, handle := c.findHandler()
 	if handle == nil {
 		return c.State.Unsupported(c.Req)
 	}

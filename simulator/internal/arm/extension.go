@@ -41,16 +41,37 @@ func cutType(path, typ string) (scope string, ok bool) {
 // deployment does. The provider is nil for ARM's own types, and the handler is nil if there is
 // none.
 func (c *Call) Within() (Handler, *Provider) {
+	_, handle := c.routeWithin()
+	return handle, c.by
+}
+
+// AuthorizeWithin returns an error if such a request would be denied when sent directly. It returns
+// nil if the request has no handler.
+func (c *Call) AuthorizeWithin() *Error {
+	typ, handle := c.routeWithin()
+	if handle == nil {
+		return nil
+	}
+	return c.authorize(typ)
+}
+
+// routeWithin is findHandler for a call whose path has not been parsed.
+func (c *Call) routeWithin() (string, Handler) {
 	path := c.cutExtension(singleSlashes(c.Req.Path))
 	if !c.ID.Read(path) {
-		return nil, nil
+		return "", nil
 	}
 	c.Key = kernel.Lower(strings.TrimSuffix(path, "/"))
-	_, handle := c.FindRoute()
+	return c.findHandler()
+}
+
+// findHandler returns the resource type that the call needs a permission for, and its handler or nil.
+func (c *Call) findHandler() (string, Handler) {
+	typ, handle := c.FindRoute()
 	if c.extension != nil {
-		_, handle = c.extensionRoute(handle != nil)
+		return c.extensionRoute(handle != nil)
 	}
-	return handle, c.by
+	return typ, handle
 }
 
 // extensionRoute finds the handler for an extension resource or its collection. known reports

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/resourceid"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
@@ -33,6 +34,30 @@ func (t *template) authorize() *arm.Error {
 	}
 	return arm.GatewayError(400, "InvalidTemplateDeployment", "The template deployment failed with error: '"+strings.Join(refused, ":")+"'.")
 }
+
+// authorizeRead returns an error unless the caller may send a GET for a resource.
+func (sc *scope) authorizeRead(id string, parsed *resourceid.ID) error {
+	sub := sc.subscriptionOf(id)
+	if sc.has(kernel.ReportedMistakesRejected) {
+		c := &arm.Call{State: sc.state, Principal: sc.principal, Sub: sub, Req: &kernel.Request{Method: "GET", Path: id}}
+		if failure := c.AuthorizeWithin(); failure != nil {
+			return &readError{denied: true, detail: arm.ErrorDetail{Code: failure.Code, Message: failure.Message}}
+		}
+		return nil
+	}
+	// Older state files checked only other subscriptions, and took the action from the ID.
+	typ := typeOf(parsed)
+	if parsed.Namespace == "" {
+		typ = groupAction
+	}
+	if sub != sc.home.sub && !sc.may(id, typ, "read") {
+		return sc.errMayNot(id, typ+"/read")
+	}
+	return nil
+}
+
+// typeOf joins the namespace and the types of an ID.
+func typeOf(id *resourceid.ID) string { return id.Namespace + "/" + strings.Join(id.Types, "/") }
 
 // may reports whether the caller has permission for an action on a resource in any
 // subscription.
