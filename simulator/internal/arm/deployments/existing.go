@@ -10,26 +10,36 @@ import (
 // Azure reads each existing resource on which another resource depends, even if no expression needs
 // it (described in Azure/bicep pull request 15447).
 
-// pointerSize is the number of bytes that such a dependency is charged.
-const pointerSize = 8
-
-// readsFirst notes that r depends on an existing resource, if the simulator can tell whether that
-// resource is missing. It lacks most built-in role definitions.
-func (r *templateResource) readsFirst(sc *scope, existing *templateResource) {
-	knowsAll := existing.simulated && !strings.EqualFold(existing.Type, "Microsoft.Authorization/roleDefinitions")
-	if knowsAll && sc.has(kernel.ReportedMistakesRejected) {
-		r.reads = append(r.reads, existing)
-	}
+// canTellIfMissing reports whether the simulator knows all resources of an existing resource's type.
+// It lacks most built-in role definitions.
+func (r *templateResource) canTellIfMissing() bool {
+	return r.simulated && !strings.EqualFold(r.Type, "Microsoft.Authorization/roleDefinitions")
 }
 
 // readDependencies returns an error if an existing resource on which r depends is missing, or if
 // the caller may not read it.
 func (sc *scope) readDependencies(r *templateResource) error {
-	for _, other := range r.reads {
-		if other.wasRead {
+	if !sc.has(kernel.ReportedMistakesRejected) {
+		return nil
+	}
+	for _, d := range r.needs {
+		if err := sc.readExisting(d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readExisting reads the existing resources of a dependency for the first resource that has it.
+func (sc *scope) readExisting(d *dependency) error {
+	if d.checked {
+		return nil
+	}
+	d.checked = true
+	for _, other := range d.existing {
+		if !other.canTellIfMissing() {
 			continue
 		}
-		other.wasRead = true
 		_, err := sc.refer(other, other.id(), "", false)
 		if failure, ok := errors.AsType[*readError](err); ok && (failure.notFound || failure.denied) {
 			return err

@@ -66,6 +66,39 @@ func TestLoopsTakeLinearWork(t *testing.T) {
 	}
 }
 
+// twoLoops returns a template in which n route tables depend on a later loop of n route tables.
+func twoLoops(n int) string {
+	loop := func(name, rest string) string {
+		return table("[concat('"+name+"', copyIndex())]", fmt.Sprintf(`,"copy":{"name":"%s","count":%d}%s`, name, n, rest))
+	}
+	return resources(loop("b", `,"dependsOn":["a"],"tags":{"a":"[reference(concat('a', copyIndex())).provisioningState]"}`), loop("a", ``))
+}
+
+func TestDependencyOnAWholeLoopTakesLinearWork(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
+	allocated := func(n int) float64 {
+		w, steps := world(), succeeds(twoLoops(n),
+			shows(deployment, fmt.Sprintf("properties.dependencies.0.dependsOn.%d.resourceName", n-1), fmt.Sprintf(`"a%d"`, n-1)),
+			shows(fmt.Sprintf("routeTables/b%d", n-1), "tags.a", `"Succeeded"`))
+		return float64(alloctest.Bytes(func() { w.Run(t, steps) }))
+	}
+	if growth := allocated(400) / allocated(142); growth > 4 {
+		t.Errorf("2.8 times the resources allocated %.1f times the memory", growth)
+	}
+}
+
+func TestDependencyOnAWholeLoop(t *testing.T) {
+	t.Parallel()
+	ownLoop := func(count string) string {
+		return resources(table("[concat('a', copyIndex())]", `,"copy":{"name":"all","count":`+count+`},"dependsOn":["all"]`))
+	}
+	armtest.RunAll(t, newWorld, map[string][]armtest.Step{
+		"each resource lists it": succeeds(twoLoops(3), shows(deployment, "properties.dependencies.2.dependsOn.2.resourceName", `"a2"`)),
+		"its own loop of one":    succeeds(ownLoop("1"), shows(deployment, "properties.dependencies", `[]`)),
+		"its own loop":           {{Do: "PUT " + deployment, Body: sent(ownLoop("800"), ``), Status: 400, Has: "Circular dependency & routeTables/a0'"}},
+	})
+}
+
 func TestLoopsShareOnlyEqualValues(t *testing.T) {
 	t.Parallel()
 	tests := map[string][]armtest.Step{}

@@ -31,7 +31,7 @@ func (r *templateResource) startsWith(other *templateResource) bool {
 	if r.takesTurns() || other.takesTurns() || !strings.EqualFold(r.Type, other.Type) {
 		return false
 	}
-	return slices.Equal(r.DependsOn, other.DependsOn) && slices.Equal(r.needs, other.needs) && slices.Equal(r.refs, other.refs)
+	return slices.Equal(r.DependsOn, other.DependsOn) && slices.Equal(r.refs, other.refs) && !slices.ContainsFunc(r.needs, other.isPartOf)
 }
 
 func (r *templateResource) takesTurns() bool { return r.serial || r.options.retryOn }
