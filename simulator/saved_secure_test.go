@@ -47,6 +47,13 @@ func TestSecureValuesAreSavedOnlyWhereAzureShowsThem(t *testing.T) {
 		"name by chance":    {"securestring", `"staging1"`, table("[format('t-{0}{1}', 'staging', 1)]", `{}`), "staging1", "routeTables/t-staging1", "Succeeded"},
 		"value of a tag":    {"securestring", `"` + password + `"`, table("t", `{"a":"`+p+`"}`), password, "routeTables/t", `"a":"REDACTED"`},
 		"names of the tags": {"secureObject", `{"costCenter":"` + password + `"}`, table("t", `"`+p+`"`), password, "routeTables/t", `"costCenter":"REDACTED"`},
+		"tags in JSON text": {"securestring", `"{\"tags\":{\"team\":\"` + password + `\"}}"`, table("t", `"[json(parameters('p')).tags]"`),
+			password, "routeTables/t", `"tags":{"team":"REDACTED"}`},
+		"tags from a list": {"secureObject", `{"l":[{"k":"team","v":"` + password + `"}]}`,
+			table("t", `"[toObject(parameters('p').l, lambda('x', lambdaVariables('x').k), lambda('x', lambdaVariables('x').v))]"`),
+			password, "routeTables/t", `"tags":{"team":"REDACTED"}`},
+		"name of a tag":          {"securestring", `"team"`, table("t", `{"`+p+`":"v"}`), "", "routeTables/t", `"tags":{"team":"v"}`},
+		"computed name of a tag": {"securestring", `"team"`, table("t", `"[createObject(parameters('p'), 'v')]"`), "", "routeTables/t", `"tags":{"team":"v"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,6 +62,74 @@ func TestSecureValuesAreSavedOnlyWhereAzureShowsThem(t *testing.T) {
 			u.sim.Advance(time.Hour)
 			u.restart(test.secret).send("GET", "$NET/"+test.path, "", 200, test.shown)
 		})
+	}
+}
+
+// secureModule returns the module m, which receives a value as its secure parameter p.
+func secureModule(value, sections string) string {
+	return `{"type":"Microsoft.Resources/deployments","apiVersion":"2022-09-01","name":"m","properties":{"mode":"Incremental","expressionEvaluationOptions":{"scope":"inner"},
+		"parameters":{"p":{"value":"` + value + `"}},"template":{"parameters":{"p":{"type":"securestring"}},` + sections + `}}}`
+}
+
+func TestSecureIDIsSavedOnlyIfAResourceShowsIt(t *testing.T) {
+	t.Parallel()
+	const p = "[parameters('p')]"
+	network := networkResource("virtualNetworks", "v", `"properties":{"addressSpace":{"addressPrefixes":["10.9.0.0/16"]},
+		"subnets":[{"name":"a","properties":{"addressPrefix":"10.9.1.0/24","routeTable":{"id":"`+p+`"}}}]}`)
+	for name, test := range map[string]struct {
+		resource string
+		want     bool
+	}{
+		"unused":      {"", false},
+		"in a tag":    {networkResource("routeTables", "t", `"tags":{"a":"`+p+`"}`), false},
+		"only read":   {networkResource("routeTables", "t", `"tags":{"a":"[reference(parameters('p'), '2024-05-01').provisioningState]"}`), false},
+		"in a subnet": {network, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			u := newAzureUser(t)
+			u.create("$NET/routeTables/hidden", `{"location":"eastus2"}`)
+			id := u.providers + "Microsoft.Network/routeTables/hidden"
+			before := strings.Count(saved(t, u.sim), id)
+			u.begin(`"p":{"value":"`+id+`"}`, `"parameters":{"p":{"type":"securestring"}},"resources":[`+secureModule(p, `"resources":[`+test.resource+`]`)+`]`)
+			u.sim.Advance(time.Hour)
+			if got := strings.Count(saved(t, u.sim), id) > before; got != test.want {
+				t.Errorf("the ID is saved with the deployment: got %t, want %t", got, test.want)
+			}
+			u.restart("").send("GET", u.providers+"Microsoft.Resources/deployments/main?api-version=2025-04-01", "", 200, `"provisioningState":"Succeeded"`)
+		})
+	}
+}
+
+func TestOutputThatFailsWithASecureValueIsSaved(t *testing.T) {
+	t.Parallel()
+	const late = "if(empty(reference('a')), '', parameters('p'))"
+	for name, test := range map[string]struct{ secret, output, want string }{
+		"the placeholder would succeed":        {"k~", "substring(" + late + ", 0, 5)", "omits the original message"},
+		"the placeholder fails in another way": {"/subscriptions/s/resourceGroups/hidden", "reference(" + late + ", '2024-05-01').a", `"code":"NotSimulated"`},
+		"the placeholder fails validation":     {"10.77.0.0/16", "concat(cidrHost(parameters('p'), 1), reference('a').missing)", `"code":"InvalidTemplate"`},
+		"another cause keeps its message":      {"Zq7-vvk2", "reference('a').missing", "'missing'"},
+	} {
+		sections := `"resources":[` + networkResource("routeTables", "a", `"tags":{}`) + `],"outputs":{"o":{"type":"string","value":"[` + test.output + `]"}}`
+		for deployment, sections := range map[string]string{
+			"main": sections,
+			"m":    `"resources":[` + secureModule("[parameters('p')]", sections) + "," + networkResource("routeTables", "after", `"dependsOn":["m"]`) + `]`,
+		} {
+			t.Run(name+" in "+deployment, func(t *testing.T) {
+				t.Parallel()
+				u := newAzureUser(t)
+				u.begin(`"p":{"value":"`+test.secret+`"}`, `"parameters":{"p":{"type":"securestring"}},`+sections)
+				running := u.restart(test.secret)
+				running.sim.Advance(time.Hour)
+				u.sim.Advance(time.Hour)
+				for _, u := range []azureUser{running, u.restart(test.secret)} {
+					for _, want := range []string{`"error":{"code":"DeploymentOutputEvaluationFailed"`, test.want} {
+						u.send("GET", u.providers+"Microsoft.Resources/deployments/"+deployment+"?api-version=2025-04-01", "", 200, want)
+					}
+					u.send("GET", "$NET/routeTables/after", "", 404, "")
+				}
+			})
+		}
 	}
 }
 

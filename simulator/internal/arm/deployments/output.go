@@ -33,14 +33,13 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		if err == nil {
 			err = t.scope.checkOutputType(w.Type, w.whole)
 		}
+		if failure := t.scope.outputFailure(name, err); failure != nil {
+			return nil, failure
+		}
 		switch {
-		case errors.Is(err, expression.ErrLater) && !t.scope.deployed && !t.scope.legacy:
+		case errors.Is(err, expression.ErrLater) && !t.scope.legacy:
 			shown[camel(name)] = outputWire{unknown: expression.Unknown{}}
 			continue
-		case err != nil && t.scope.deployed:
-			failure := errDeploymentOutput(name)
-			failure.Details = []arm.ErrorDetail{failureOf("the output '"+name+"'", err)}
-			return nil, failure
 		case err != nil:
 			return nil, errExpression("The template output '"+name+"' is not valid: ", err)
 		case !wanted:
@@ -58,6 +57,27 @@ func (t *template) evaluateOutputs() (map[string]outputWire, *arm.Error) {
 		shown[camel(name)] = w
 	}
 	return shown, nil
+}
+
+// outputFailure returns the error with which an output ends the deployment. It returns nil during
+// validation. err is the result of evaluating the output.
+func (sc *scope) outputFailure(name string, err error) *arm.Error {
+	if !sc.deployed {
+		return nil
+	}
+	var cause arm.ErrorDetail
+	switch saved := sc.savedRejection(outputSubject(name)); {
+	case saved != nil:
+		cause = arm.ErrorDetail{Code: saved.Code, Message: saved.Message}
+	case err != nil:
+		cause = failureOf("the output '"+name+"'", err)
+	default:
+		return nil
+	}
+	failure := errDeploymentOutput(name)
+	failure.Details = []arm.ErrorDetail{cause}
+	sc.traceRejection(outputSubject(name), rejection{failure.Status, cause.Code})
+	return failure
 }
 
 // ignoresOwnOutputType reports whether the deployment was saved by a release in which an output with a $ref showed

@@ -23,13 +23,6 @@ func (r *replay) traceSecret(name, text string) {
 	}
 }
 
-// traceKey notes a key of a secure object.
-func (r *replay) traceKey(key string) {
-	if r.tracing() {
-		r.Trace.Keys[key] = true
-	}
-}
-
 // traceText notes the segments of a text that Azure shows, such as a resource's name or ID.
 func (r *replay) traceText(text string) {
 	if r.tracing() {
@@ -74,12 +67,10 @@ func (r *replay) traceField(name string, v any) {
 	r.traceText(name)
 	switch {
 	case slices.Contains(freeText, kernel.Lower(name)):
-		// Queries select by the names of tags. A name that was no key may be computed from a secret.
+		// Queries select by the names of tags.
 		tags, _ := v.(*expression.Object)
 		for _, tag := range tags.Names() {
-			if r.Trace.Keys[tag] {
-				r.traceText(tag)
-			}
+			r.traceText(tag)
 		}
 	case !kernel.TellsSecret(name):
 		r.traceValue(v)
@@ -92,9 +83,9 @@ func (r *replay) traceOutcome(resource *templateResource, succeeded bool) {
 	}
 }
 
-// traceRejection notes a step that has failed without changing its resource.
-func (sc *scope) traceRejection(r *templateResource, done *step) {
-	if sc.replay.tracing() && done.rejection != "" {
-		sc.replay.Trace.Rejections[sc.rejectionKey(r)] = kernel.Encode(rejection{done.status, done.rejection})
+// traceRejection notes the failure of a resource or an output. A failure without a code is ignored.
+func (sc *scope) traceRejection(subject string, failure rejection) {
+	if sc.replay.tracing() && failure.Code != "" {
+		sc.replay.Trace.Rejections[sc.rejectionKey(subject)] = kernel.Encode(failure)
 	}
 }
