@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/alloctest"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/arm/armtest"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
 // loopOver returns the steps that preview and deploy a route table for each of n elements. The
@@ -124,4 +125,15 @@ func TestCopiesOfASelectedValueAreCharged(t *testing.T) {
 		tests[input] = []armtest.Step{{Do: "PUT " + deployment, Body: sent(template, `"p":{"value":["`+strings.Repeat("x", 100_000)+`"]}`), Status: 501, Has: "48 MB"}}
 	}
 	armtest.RunAll(t, newWorld, tests)
+}
+
+func TestOlderStateFilesKeepTheLimitOnDependencies(t *testing.T) {
+	t.Parallel()
+	w := world()
+	w.State.Under(kernel.ReportedMistakesRejected-1, func() {
+		w.Run(t, []armtest.Step{
+			{Do: "PUT " + deployment, Body: sent(twoLoops(142), ``), Status: 501, Has: "more than 20000 dependencies"},
+			{Do: "PUT " + deployment, Body: sent(twoLoops(141), ``), Status: 201},
+		})
+	})
 }
