@@ -44,7 +44,7 @@ func TestBulkRecreation(t *testing.T) {
 	inProgress()
 
 	hold("PUT")
-	b.settleUntil(w, `document.querySelector('progress').value > 0.3`) // both are deleted, after two of six steps
+	b.settleUntil(w, `document.querySelector('progress').value > 0.25`) // both are deleted, after two of seven steps
 	inProgress()
 	b.click("one")
 	b.verdict("one is being re-created")
@@ -70,7 +70,10 @@ func TestBulkDeletionCountsFailuresAndEndsWithAReset(t *testing.T) {
 	b.click("Delete 2 endpoints")
 	b.sees("1 of 2 failed. Could not delete locked.")
 	b.sees("0 of 2 done, 1 failed")
-	w.post("reset", "{}")
+	b.click("Reset…")
+	b.sees("It also cancels this tab’s unfinished changes to 1 endpoint.")
+	b.click("Reset simulator")
+	b.sees("The simulator state was replaced, which canceled the changes to unlocked.")
 	b.until(`!document.querySelector('.progress') && !` + warnsBeforeClosing)
 	b.quiet()
 }

@@ -3,6 +3,8 @@ package browser
 import (
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
 // TestCleanUp checks that orphaned and broken endpoints are found and deleted in both clouds, and
@@ -33,6 +35,65 @@ func TestCleanUp(t *testing.T) {
 	b.sees("Started deleting 3 endpoints")
 	b.settleUntil(w, names+`.sort().join() === 'mistaken,used,young'`)
 	b.click("Clean up…")
+	b.click("Delete mistaken")
+	b.settleUntil(w, names+`.sort().join() === 'used,young'`)
+	b.click("Clean up…")
+	b.verdict("No endpoints selected")
+	b.quiet()
+}
+
+// newForgottenWorld has endpoints that have been waiting to be accepted for two hours.
+func newForgottenWorld(t *testing.T, names ...string) *world {
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateDiscovered, names...)
+	w.sim.Advance(2 * time.Hour)
+	return w
+}
+
+func TestCleanUpDeselectsWhatHasRecovered(t *testing.T) {
+	t.Parallel()
+	w := newForgottenWorld(t, "accepted", "rejected")
+	w.connect("unselected", w.cluster, "")
+	b := open(t, w.page("#/clean"))
+	b.verdict("Delete 2 endpoints?")
+	w.accept("accepted", w.cluster, w.address("accepted"))
+	w.settle()
+	for _, name := range []string{"rejected", "unselected"} {
+		w.command("RejectConnection", "endpointId", w.endpointID(name))
+	}
+	b.sees("1 of 2\n")
+	b.click("Delete rejected")
+	b.settleUntil(w, names+`.sort().join() === 'accepted,unselected'`)
+	b.quiet()
+}
+
+// TestDeletionChecksEachEndpointAgain accepts endpoints at moments when the panel cannot show it.
+func TestDeletionChecksEachEndpointAgain(t *testing.T) {
+	t.Parallel()
+	w := newForgottenWorld(t, "a-unused", "b-before-the-click", "c-during-the-job")
+	b := open(t, w.page("#/clean"))
+	b.verdict("Delete 3 endpoints?")
+	release := b.hold(stateReads + ` || ` + deletes)
+	w.accept("b-before-the-click", w.cluster, w.address("b-before-the-click"))
+	b.click("Delete 3 endpoints")
+	b.until(`window.held.some(body => body?.includes('a-unused'))`)
+	w.accept("c-during-the-job", w.cluster, w.address("c-during-the-job"))
+	release()
+	b.sees("2 of 3 failed. Could not delete c-during-the-job. It was accepted or re-created after you selected it.")
+	b.settleUntil(w, heading+` === 'All endpoints are working'`)
+	b.until(names + `.sort().join() === 'b-before-the-click,c-during-the-job'`)
+	b.quiet()
+}
+
+// TestConfirmationKeepsItsAction checks that a confirmation does not turn into a deletion when its
+// endpoint no longer needs the action.
+func TestConfirmationKeepsItsAction(t *testing.T) {
+	t.Parallel()
+	w := newForgottenWorld(t, "pe")
+	b := open(t, w.page(""))
+	b.click("Accept…")
+	b.verdict("Accept pe?")
+	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
 	b.verdict("No endpoints selected")
 	b.quiet()
 }

@@ -1,7 +1,10 @@
 package browser
 
 import (
+	"context"
 	"fmt"
+	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -112,12 +115,58 @@ func TestActiveFaultsAreVisibleFromEveryView(t *testing.T) {
 	b.quiet()
 }
 
-func TestCustomFaultThatCannotMatch(t *testing.T) {
+func TestInvalidCustomFault(t *testing.T) {
 	t.Parallel()
-	b := open(t, newWorld(t, nil).page("#/faults"))
-	b.sees("Custom fault")
-	b.fill(".panel [placeholder=any]", "^privateEndpoints/.*$")
+	w := newServedWorld(t, "-strict")
+	b := open(t, w.page("#/faults"))
+	hintOf := func(field string) string {
+		return `document.querySelector(` + quoted(field) + `).closest('label').querySelector('.bad')?.innerText`
+	}
+	const status, skip, times, path = `.panel [max="599"]`, `.panel [min="0"]`, `.panel [min="1"]`, `.panel [placeholder=any]`
+	for _, field := range []struct {
+		selector, valid, hint string
+		invalid               []string
+	}{
+		{status, "418", "Enter a whole number from 400 to 599.", []string{"200", "600", ""}},
+		{skip, "0", "Enter a whole number from 0 to 1,000,000.", []string{"-1", "0.5", ""}},
+		{times, "2", "Enter a whole number from 1 to 1,000,000.", []string{"0", "-3", "1.5", ""}},
+	} {
+		for _, value := range field.invalid {
+			b.fill(field.selector, value)
+			b.until(hintOf(field.selector) + ` === ` + quoted(field.hint) + ` && document.querySelector('.two-columns + .do button').disabled`)
+			b.fill(field.selector, field.valid)
+			b.until(`!` + hintOf(field.selector))
+		}
+	}
+	b.fill(path, "^privateEndpoints/.*$")
 	b.click("Add fault")
-	b.until(`document.querySelector('.message.bad').innerText.includes('^privateEndpoints/.*$')`)
+	b.until(hintOf(path) + `.includes('can never match')`)
+	b.fill(path, "subnets/*")
+	b.click("Add fault")
+	b.sees("Applies to the next 2 requests: PUT subnets/*.")
+}
+
+// TestIdleConnectionsOfAllClusters checks that the button is not shown under the choice of a cluster,
+// which it does not follow.
+func TestIdleConnectionsOfAllClusters(t *testing.T) {
+	t.Parallel()
+	backend := func(context.Context, simulator.Destination) (net.Conn, error) {
+		client, server := net.Pipe()
+		t.Cleanup(func() { _ = server.Close() })
+		return client, nil
+	}
+	w := newWorld(t, &simulator.Options{Clock: simulator.Manual(), Seed: 1, Backend: backend})
+	network, _, _ := strings.Cut(w.subnet, "/subnets/")
+	for name, cluster := range map[string]simulator.ClusterIDs{"first": w.cluster, "second": w.sim.AddCluster(simulator.Cluster{})} {
+		w.connect(name, cluster, "")
+		conn, err := w.sim.Network(network).DialContext(t.Context(), "tcp", w.registration(name).Host+":4000")
+		w.must(err)
+		t.Cleanup(func() { _ = conn.Close() })
+	}
+	w.sim.Advance(5 * time.Minute)
+	b := open(t, w.page("#/faults"))
+	b.until(`document.querySelector('section[aria-label="All clusters"]').innerText.includes('Drop idle connections')`)
+	b.click("Drop idle connections")
+	b.sees("Dropped 2 connections")
 	b.quiet()
 }

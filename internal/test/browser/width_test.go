@@ -45,7 +45,7 @@ func rich(t *testing.T) (*world, []string) {
 	return w, []string{
 		"#/endpoints", "#/endpoints/active", "#/endpoints/rejected", "#/endpoints/updating", "#/endpoints?text=nowhere", "#/endpoints/nobody",
 		"#/new", "#/new/" + w.cluster.NodeGroupID, "#/new//discovered", "#/new//active", "#/connect", "#/clean", "#/selected", "#/reset", "#/load", "#/todo",
-		"#/timeline", "#/timeline?only=all", "#/timeline/2", "#/faults", "#/faults/now",
+		"#/timeline", "#/timeline?only=all", "#/timeline/2", "#/timeline/export", "#/faults", "#/faults/now",
 	}
 }
 

@@ -1,6 +1,6 @@
 // Accepting an endpoint, and advancing the clock.
 import { call, command, Refusal, send } from './api.js';
-import { follow, store } from './store.js';
+import { reread, store } from './store.js';
 
 /** @typedef {import('./rows.js').Row} Row */
 
@@ -22,16 +22,9 @@ export async function skip(done) {
     const { next } = await call('GET', 'clock');
     if (!next) return;
     await nextEvent();
-    await settled();
+    await reread();
   }
 }
-
-/** settled waits for the next snapshot, for up to 2 seconds. */
-const settled = () => new Promise((resolve) => {
-  const before = store.snapshot;
-  const end = follow(() => { if (store.snapshot !== before) { end(); resolve(null); } });
-  setTimeout(() => { end(); resolve(null); }, 2000);
-});
 
 /** accept registers an endpoint in TiDB Cloud, by default with its Azure IP address. @param {Row} r @param {string} [address] */
 export async function accept(r, address = r.address) {

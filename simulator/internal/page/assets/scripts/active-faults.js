@@ -1,7 +1,7 @@
 // Active faults, whether they were injected in the web UI or by another client.
 import { html } from '../preact-htm.js';
-import { call, clouds, command } from './api.js';
-import { faultName } from './commands.js';
+import { call, command } from './api.js';
+import { faultName, faultScope, outageOf } from './commands.js';
 import { Do } from './components.js';
 import { link } from './routing.js';
 import { now, persons, store } from './store.js';
@@ -14,24 +14,12 @@ import { clusterName, many, nameOf } from './rows.js';
  * @typedef {{id: string, name: string, what: string, cloud: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: import('./store.js').Fault}} Active
  */
 
-/** @param {import('./store.js').Fault} f @returns {[string, string]} */
-function describe(f) {
-  const cloud = clouds[f.cloud || ''] || 'Every cloud', all = !f.path && !f.method && !f.operation && !f.later && f.times < 0;
-  if (all && f.kind === 'refuse' && f.status === 503) return [`${cloud} is down`, 'Requests fail with 503'];
-  if (all && f.kind === 'refuse' && f.status === 429) return [`${cloud} is throttled`, 'Requests fail with 429'];
-  if (all && f.kind === 'delay-reply') return [`${cloud} is slow`, 'Responses are delayed'];
-  const remaining = f.times - f.fired;
-  const skip = (f.skip || 0) - f.met;
-  const calls = f.times < 0 ? 'every request' : remaining === 1 ? 'the next request' : `the next ${remaining} requests`;
-  return [faultName(f), `Applies to ${calls}${f.cloud ? ` to ${cloud}` : ''}${f.method || f.path ? `: ${f.method || 'any'} ${f.path || ''}`.trimEnd() : ''}${f.operation ? ` (${f.operation} only)` : ''}${skip > 0 ? `, after skipping ${skip}` : ''}`];
-}
-
 /** actives returns the active faults, timed faults first. @returns {Active[]} */
 export function actives() {
   const { faults, failures, settings } = store.faults;
   /** @type {Active[]} */
   const list = faults.filter((f) => !f.over && !(f.until && Date.parse(f.until) <= now())).map((f) => {
-    const [name, what] = describe(f);
+    const name = faultName(f), what = outageOf(f)?.effect || `Applies to ${faultScope(f)}`;
     return { id: f.id, name, what, cloud: f.cloud || '', since: Date.parse(f.since || ''), until: Date.parse(f.until || '') || 0, fired: f.fired, fault: f, end: () => call('DELETE', 'faults/' + encodeURIComponent(f.id)) };
   });
   /** @type {(id: string, name: string, what: string, end: () => Promise<unknown>, until?: string) => void} */

@@ -1,6 +1,6 @@
 // Timeline text for control API commands and faults.
 import { clouds } from './api.js';
-import { persons } from './store.js';
+import { persons, store } from './store.js';
 import { span } from './time.js';
 import { clusterName, find, nameOf } from './rows.js';
 
@@ -10,8 +10,8 @@ function milliseconds(text = '') {
   return [...text.matchAll(/([\d.]+)(h|ms|m|s|µs|ns)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * units[unit], 0);
 }
 
-/** forPeople formats a simulated duration in real time, such as "for 5 minutes". @param {string | undefined} text */
-const forPeople = (text) => text ? `for ${span(milliseconds(text) / persons(1000) * 1000).replace(/^1 min$/, '1 minute').replace(/min$/, 'minutes')}` : '';
+/** forPeople formats how long a fault lasts in real time, such as "for 5 minutes". @param {string | undefined} text a simulated duration */
+const forPeople = (text) => text ? `for ${span(milliseconds(text) / persons(1000) * 1000).replace(/^1 min$/, '1 minute').replace(/min$/, 'minutes')}` : 'until stopped';
 
 /** kinds are the labels of the fault kinds. @type {Record<string, string>} */
 export const kinds = {
@@ -19,23 +19,61 @@ export const kinds = {
   garble: 'Return a proxy error page', 'delay-reply': 'Delay the response', 'expire-credentials': 'Expire the credentials',
 };
 
-/** faultName returns the title of a fault, with the status and code of its error. @param {import('./store.js').Fault} f */
+/** @typedef {import('./store.js').Fault} Fault */
+
+/**
+ * outageOf describes a fault that affects every request to a cloud, and returns nothing for other faults.
+ * @param {Fault} f
+ * @returns {{state: string, effect: string, verb: string, tail: string, result: string} | undefined}
+ */
+export function outageOf(f) {
+  if (f.path || f.method || f.operation || f.later || f.times >= 0) return undefined;
+  if (f.kind === 'delay-reply') return { state: 'slow', effect: 'Responses are delayed', verb: 'made', tail: 'slow', result: 'Slow' };
+  if (f.kind === 'refuse' && f.status === 503) return { state: 'down', effect: 'Requests fail with 503', verb: 'took', tail: 'down', result: 'Outage' };
+  if (f.kind === 'refuse' && f.status === 429) return { state: 'throttled', effect: 'Requests fail with 429', verb: 'throttled', tail: '', result: 'Throttled' };
+  return undefined;
+}
+
+/** faultName returns the title of a fault, with the status and code of its error. @param {Fault} f */
 export function faultName(f) {
+  const outage = outageOf(f);
+  if (outage) return `${clouds[f.cloud || ''] || 'Every cloud'} is ${outage.state}`;
   if (f.kind !== 'refuse') return kinds[f.kind] || f.kind;
   return (f.later ? 'Fail the operation' : `Return error ${f.status}`) + (f.code ? ` (${f.code})` : '');
 }
 
+/** faultScope describes the requests that a fault will still affect. @param {Fault} f */
+export function faultScope({ times, fired = 0, skip = 0, met = 0, cloud, method, path, operation }) {
+  const calls = times < 0 ? 'every request' : times - fired === 1 ? 'the next request' : `the next ${times - fired} requests`;
+  const route = method || path ? `: ${method || 'any'} ${path || ''}`.trimEnd() : '';
+  return `${calls}${cloud ? ` to ${clouds[cloud]}` : ''}${route}${operation ? ` (${operation} only)` : ''}${skip > met ? `, after skipping ${skip - met}` : ''}`;
+}
+
+/**
+ * faultOf returns the fault that an entry is about. The journal has only the faults of the control API,
+ * and the list of faults has only those that were not removed.
+ * @param {import('./store.js').Entry} e
+ * @returns {Fault | undefined}
+ */
+export function faultOf(e) {
+  if (!e.FaultID) return undefined;
+  if (injectedIn !== store.entries) {
+    injectedIn = store.entries;
+    injected = new Map(injectedIn.filter((c) => c.Command === 'InjectFault').map((c) => [c.FaultID, JSON.parse(c.Arguments || '{}')]));
+  }
+  return injected.get(e.FaultID) || store.faults.faults.find((f) => f.id === e.FaultID);
+}
+let injectedIn = /** @type {import('./store.js').Entry[]} */ ([]), injected = /** @type {Map<string | undefined, Fault>} */ (new Map());
+
 /**
  * faultDeed describes the injection of a fault as a verb, subject, tail and result.
- * @param {any} f
+ * @param {Fault & {for?: string}} f
  * @returns {[string, string, string, string]}
  */
 function faultDeed(f) {
-  const cloud = clouds[f.cloud] || 'both clouds', all = f.for && !f.path && !f.method && !f.operation;
-  if (all && f.kind === 'refuse' && f.status === 503) return ['took', cloud, `down ${forPeople(f.for)}`, 'Outage'];
-  if (all && f.kind === 'refuse' && f.status === 429) return ['throttled', cloud, forPeople(f.for), 'Throttled'];
-  if (all && f.kind === 'delay-reply') return ['made', cloud, `slow ${forPeople(f.for)}`, 'Slow'];
-  return ['injected a fault:', faultName(f), `for ${f.method || 'the next request'} ${f.path || `to ${clouds[f.cloud] || 'either cloud'}`}${f.operation ? ` (${f.operation} only)` : ''}`, 'Fault'];
+  const outage = outageOf(f), duration = f.for || f.times < 0 ? forPeople(f.for) : '';
+  if (outage) return [outage.verb, clouds[f.cloud || ''] || 'both clouds', `${outage.tail} ${duration}`.trim(), outage.result];
+  return ['injected a fault:', faultName(f), `for ${faultScope(f)}${duration && ', ' + duration}`, 'Fault'];
 }
 
 /** forCluster returns "for" and the name of an endpoint's cluster. @param {string} id */
@@ -46,13 +84,14 @@ const forCluster = (id) => {
 
 /**
  * sentences describe each command as a verb, subject, tail and result.
- * @type {Record<string, (a: any) => [string, string, string?, string?]>}
+ * @type {Record<string, (a: any, fault?: Fault) => [string, string, string?, string?]>}
  */
 const sentences = {
   RejectConnection: (a) => ['rejected', nameOf(a.endpointId), forCluster(a.endpointId)],
   DisconnectConnection: (a) => ['disconnected', nameOf(a.endpointId), forCluster(a.endpointId)],
   InjectFault: faultDeed,
-  RemoveFault: () => ['removed a fault', ''],
+  RemoveFault: (_, fault) => fault ? ['stopped a fault:', faultName(fault)] : ['stopped a fault', ''],
+  RemoveFailure: () => ['stopped a fault', ''],
   ClearFaults: () => ['removed all faults', ''],
   FailNextOperation: (a) => ['set the next operation on', nameOf(a.resourceId), 'to fail', 'Fault'],
   FailNextAcceptance: (a) => ['set the next acceptance on', clusterName(a.clusterId), 'to fail', 'Fault'],
@@ -83,7 +122,7 @@ const sentences = {
 /** commandDeed returns the fields of a timeline entry that describe a command. @param {import('./store.js').Entry} e */
 export function commandDeed(e) {
   const args = JSON.parse(e.Arguments || '{}'), name = e.Command || '';
-  const [verb, subject, tail = '', result = 'Done'] = sentences[name]?.(args) || [`ran ${name}`, ''];
+  const [verb, subject, tail = '', result = 'Done'] = sentences[name]?.(args, faultOf(e)) || [`ran ${name}`, ''];
   const id = args.endpointId || args.resourceId || '';
   return { seed: e.Caller === 'back door' && /^Add/.test(name), verb, subject: subject || nameOf(id), tail, result, key: id.toLowerCase(), bad: ['Outage', 'Throttled', 'Slow', 'Fault', 'Full', 'Stale'].includes(result) };
 }

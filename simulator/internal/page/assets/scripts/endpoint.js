@@ -1,13 +1,15 @@
 // The panel for one endpoint: status, connection path, host name, history and actions.
 import { html, useState, useEffect, useMemo } from '../preact-htm.js';
 import { azurePath, call, command, look } from './api.js';
-import { go, link, read, within } from './routing.js';
+import { link, within } from './routing.js';
 import { historyOf } from './entries.js';
 import { brief, Copy, Do, Head, Icon, Text, pretty } from './components.js';
-import { changed, store } from './store.js';
+import { ConnectionStrings } from './connection-strings.js';
+import { choose } from './picks.js';
+import { store } from './store.js';
 import { moment } from './time.js';
-import { actionLabels, nameOf, networkOf, revisionOf, shownBy } from './rows.js';
-import { verdictOf } from './verdict.js';
+import { actionLabels, nameOf, networkOf, revisionOf } from './rows.js';
+import { retryOrDiscard, verdictOf } from './verdict.js';
 
 /** @typedef {import('./rows.js').Row} Row */
 
@@ -64,17 +66,25 @@ export function Endpoint({ r }) {
     <h2 class="verdict">${verdict}</h2><p class="cause">${cause}</p>${todo}
     <${Way} r=${r} stops=${stops} revision=${revision}/>
     <section>${host && html`<div class="copy"><span class="soft">Host</span><${Copy} text=${host} what="the host name"/><span class="mono">${host}</span></div>`}
-      <div class="copy"><span class="soft">Azure resource ID</span><span><${Do} kind="small" does=${load} aria-expanded=${String(Boolean(json))}>JSON<//> <${Copy} text=${r.id} what="the resource ID"/></span>
+      <div class="copy"><span class="soft">Azure resource ID</span><span><${Do} repeatable kind="small" does=${load} aria-expanded=${String(Boolean(json))}>JSON<//> <${Copy} text=${r.id} what="the resource ID"/></span>
         <span class="mono" title=${r.id}>…/privateEndpoints/${r.name}</span></div></section>
     ${json?.azure && html`<${Text} label="Azure" text=${pretty(json.azure)}/>`}${json?.tidb && html`<${Text} label="TiDB Cloud" text=${pretty(json.tidb)}/>`}
+    ${r.task?.error && html`<${Text} label="Kept settings" text=${pretty(r.task.definition)}/>`}
+    ${r.word === 'Active' && host && html`<section><${ConnectionStrings} host=${host}/></section>`}
     ${history.length > 0 && html`<section><h3>History <a href=${link('timeline', [], { text: r.name })}>Timeline</a></h3>
       <ul class="log">${history.slice(0, 6).map((h, i) => html`<li key=${i}><a href=${link('timeline', [String(h.number)])}><time>${moment(h.at)}</time><span>${h.text}</span></a></li>`)}</ul></section>`}
-    <section><h3>Actions</h3>${r.task ? html`<p class="soft">Other actions are available when this tab has finished ${actionLabels[r.task.action].toLowerCase()} the endpoint.</p>` : html`<div class="group-buttons">
-      <button type="button" class="small danger" onClick=${() => { store.picked = new Set([r.key]); changed(); go((shownBy(read(location.hash), r) ? within : link)('selected', ['delete'])); }}>Delete…</button></div>`}</section>
+    ${r.word !== 'Unfinished' && html`<section><h3>Actions</h3>${actionsOf(r)}</section>`}
     ${r.provisioning && !r.task && html`<section><h3>Inject a fault</h3><div class="group-buttons">
       ${!ended && r.connection && html`<${Do} kind="small" does=${() => command('RejectConnection', { endpointId: r.id, description: 'Rejected in the simulator web UI' })} done=${`Rejected ${r.name}`}>Reject the connection<//>
         <${Do} kind="small" does=${() => command('DisconnectConnection', { endpointId: r.id })} done=${`Disconnected ${r.name}`}>Remove the connection<//>`}
       <${Do} kind="small" does=${() => command('FailNextOperation', { resourceId: r.id, message: 'Failure injected in the simulator web UI' })} done=${`The next operation on ${r.name} will fail`}>Fail the next operation<//></div></section>`}`;
+}
+
+/** actionsOf returns what the user can do besides the suggested action. @param {Row} r */
+function actionsOf(r) {
+  if (r.task?.error) return html`<p class="cause">A re-creation did not finish. ${r.task.error}</p>${retryOrDiscard([r])}`;
+  if (r.task) return html`<p class="soft">Other actions are available when this tab has finished ${actionLabels[r.task.action].toLowerCase()} the endpoint.</p>`;
+  return html`<div class="group-buttons"><button type="button" class="small danger" onClick=${() => choose([r], 'delete')}>Delete…</button></div>`;
 }
 
 /** Way shows each hop of the connection and the results of the library's Inspect. @param {{r: Row, stops: number, revision: string}} props */
@@ -87,7 +97,7 @@ function Way({ r, stops, revision }) {
     ['TiDB Cloud', r.word === 'Wrong address' ? `expects ${r.here?.privateIpAddress || 'no IP address'}` : r.here ? { DISCOVERED: 'not accepted yet', PENDING: 'accepted' }[r.here.state] || r.here.state[0] + r.here.state.slice(1).toLowerCase() : r.group ? 'not registered' : '–'],
     ['Cluster', r.cluster ? html`<bdi>${r.cluster.displayName}</bdi>` : nameOf(r.target)],
   ];
-  return html`<section><h3>Connection path${checkable && html`<span class="push"><${Do} kind="plain small shut" does=${async () => set(await inspect(r))}>${checks ? 'Check again' : 'Run all checks'}<//></span>`}</h3>
+  return html`<section><h3>Connection path${checkable && html`<span class="push"><${Do} repeatable kind="plain small shut" does=${async () => set(await inspect(r))}>${checks ? 'Check again' : 'Run all checks'}<//></span>`}</h3>
   <ol class="path">${steps.map(([name, value], i) => {
     const tone = i < stops ? 'good' : i === stops ? r.tone === 'good' ? 'bad' : r.tone : 'off';
     return html`<li key=${name} class=${tone === 'bad' || tone === 'off' ? tone : undefined}><span class=${tone}><${Icon} name=${tone}/></span><span>${name}</span><span class="cut">${value}</span></li>`;

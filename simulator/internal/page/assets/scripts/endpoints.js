@@ -15,7 +15,7 @@ const letterWidth = 8; // in pixels; the ch unit would differ between the header
 
 /** pick selects or deselects an endpoint. @param {Row} r */
 function pick(r) {
-  if (!store.picked.delete(r.key)) store.picked.add(r.key);
+  if (!store.picked.delete(r.key)) store.picked.set(r.key, r);
   const panel = location.hash.slice(2);
   // On a phone the panel would cover the list, so a button opens it.
   if (!panel.startsWith('clean') && !phone()) go(within(store.picked.size ? 'selected' : 'endpoints'), panel.startsWith('selected'));

@@ -1,28 +1,24 @@
 // Deleting, re-creating, repairing and accepting endpoints. These actions take several steps or wait for the rate
 // limit, so each is a job that continues whenever the simulator state changes, also after a page reload.
-import { registrations } from './actions.js';
-import { azurePath, call, look, Refusal, send } from './api.js';
-import { messageOf } from './components.js';
+import { call, messageOf, Refusal } from './api.js';
+import { planJob, takeSteps } from './job-steps.js';
 import { say, setTasks, store } from './store.js';
-import { find, nameOf } from './rows.js';
+import { nameOf, namesOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
- * @typedef {import('./store.js').Snapshot} Snapshot
- * @typedef {{body: unknown, zoneGroups: {path: string, body: unknown}[]}} Definition
- * Job contains the remaining steps for one endpoint. registration is the path of the registration
- * to delete, or "". registrations is the path at which to accept the new endpoint.
- * planned is the initial number of steps.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, registration: string, registrations: string, definition?: Definition}} Job
+ * @typedef {import('./job-steps.js').Job} Job
  */
 
 const jobsKey = 'privatelinksim-jobs', retryPause = 3000;
 
-/** total and failed count the jobs since the list was last empty. @type {{world?: number, list: Job[], total: number, failed: number}} */
+/** total and failed count the jobs since none was running. @type {{world?: number, list: Job[], total: number, failed: number}} */
 let queue = JSON.parse(sessionStorage.getItem(jobsKey) || '{"list":[],"total":0,"failed":0}');
 
-/** jobs returns the unfinished jobs. Resetting or loading the simulator state cancels them. */
-export const jobs = () => queue.world === store.status?.world ? queue.list : [];
+/** jobs returns the unfinished jobs, including those that have stopped. */
+export const jobs = () => queue.list;
+
+const runningJobs = () => jobs().filter((job) => !job.error);
 
 /** @param {Job[]} list */
 function saveJobs(list) {
@@ -35,12 +31,27 @@ const startedJobs = () => jobs().filter((job) => !starting.has(job));
 
 /** jobProgress counts the jobs. fraction also includes the completed steps of unfinished jobs. */
 export function jobProgress() {
-  const { total, failed } = queue, remaining = jobs().reduce((sum, job) => sum + (job.planned ? job.steps.length / job.planned : 1), 0);
-  return { total, failed, finished: total - failed - jobs().length, fraction: total ? 1 - remaining / total : 0 };
+  const { total, failed } = queue, running = runningJobs();
+  const remaining = running.reduce((sum, job) => sum + (job.planned ? job.steps.length / job.planned : 1), 0);
+  return { total, failed, finished: total - failed - running.length, fraction: total ? 1 - remaining / total : 0 };
 }
 
-/** @param {Job} job */
-const otherJobs = (job) => jobs().filter((other) => other.id.toLowerCase() !== job.id.toLowerCase());
+/** @param {{id: string}[]} endpoints */
+function otherJobs(...endpoints) {
+  const keys = new Set(endpoints.map((e) => e.id.toLowerCase()));
+  return jobs().filter((job) => !keys.has(job.id.toLowerCase()));
+}
+
+/** @param {import('./store.js').Action} action @param {Row} r @returns {Job} */
+function newJob(action, { id, target, subnetId, connection, here }) {
+  return { id, action, target, subnetId, seen: { connection, here }, steps: ['Plan'], registration: '', registrations: '' };
+}
+
+/** countJobs adds new jobs to the progress. @param {Job[]} added */
+function countJobs(added) {
+  if (!runningJobs().length) queue.total = queue.failed = 0;
+  queue.total += added.length;
+}
 
 /**
  * act starts an action for each endpoint that has no job yet. For a single endpoint, it waits for the
@@ -50,131 +61,51 @@ const otherJobs = (job) => jobs().filter((other) => other.id.toLowerCase() !== j
  */
 export async function act(action, rows) {
   const taken = new Set(jobs().map((job) => job.id.toLowerCase()));
-  const added = rows.filter((r) => !taken.has(r.key)).map(({ id, target, subnetId }) => ({ id, action, target, subnetId, steps: ['Plan'], registration: '', registrations: '' }));
-  if (!taken.size) queue.total = queue.failed = 0;
-  queue.total += added.length;
+  const added = rows.filter((r) => !taken.has(r.key)).map((r) => newJob(action, r));
+  countJobs(added);
   if (added.length === 1) await startJob(added[0]);
   else saveJobs([...jobs(), ...added]);
   void proceed();
 }
 
-/** planJob sets a job's steps from the current state of its endpoint. @param {Job} job */
-async function planJob(job) {
-  const r = find(job.id);
-  if (!r) throw new Refusal('The endpoint no longer exists.');
-  const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
-  const steps = job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
-  if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
-  if (job.action === 're-create') {
-    job.definition = await definitionOf(r.id);
-    steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.map(() => 'CreateZoneGroup'));
-    if (group) steps.push('WaitForDiscovery', 'Accept');
-  }
-  Object.assign(job, { steps, planned: steps.length, registration: r.here ? `${registrations(r.here)}/${r.here.id}` : '', registrations: group ? registrations(group) : '' });
+/** retryJobs continues stopped re-creations with the definitions that they have kept. @param {Row[]} rows */
+export function retryJobs(rows) {
+  const added = rows.map((r) => ({ ...newJob('re-create', r), target: r.task?.target || '', definition: r.task?.definition, retried: true }));
+  countJobs(added);
+  saveJobs([...otherJobs(...rows), ...added]);
 }
 
-/** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
-const repairSteps = (r) => [
-  ...r.provisioning === 'Failed' ? ['CreateEndpoint', 'WaitForCreation'] : [],
-  ...r.here?.state === 'ACTIVE' || r.here?.state === 'FAILED' ? ['Unregister', 'WaitForUnregistration'] : [],
-  'WaitForDiscovery', 'Accept',
-];
+/** discardJobs forgets stopped re-creations and their definitions. @param {Row[]} rows */
+export const discardJobs = (rows) => saveJobs(otherJobs(...rows));
 
-/**
- * deletionSteps returns the steps of the library's plan. Without the library or a cluster, Azure
- * comes first, because nothing has changed if Azure denies that.
- * @param {Row} r
- * @param {{clusterId: string, nodeGroupId: string} | undefined} group
- * @returns {Promise<string[]>}
- */
-async function deletionSteps(r, group) {
-  if (group && store.routes.includes('POST /_sim/plan-disconnect')) return (await call('POST', 'plan-disconnect', { ...group, endpointId: r.id })).actions;
-  return [...r.provisioning ? ['DeleteEndpoint', 'WaitForEndpoint'] : [], ...r.here && r.here.state !== 'DISCOVERED' ? ['Unregister', 'WaitForUnregistration'] : []];
+/** hasDefinition reports whether a job is a re-creation that has read the endpoint's settings. @param {Job} job */
+const hasDefinition = (job) => job.action === 're-create' && Boolean(job.definition);
+
+/** failJob ends a job. If the old endpoint is gone and the new one is incomplete, the job only stops. @param {Job} job @param {unknown} e */
+function failJob(job, e) {
+  const deleted = job.retried || !job.steps.includes('WaitForEndpoint'), complete = job.steps[0] === 'Accept';
+  queue.failed++;
+  saveJobs([...otherJobs(job), ...hasDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
 }
 
 /**
- * definitionOf returns the requests that create an endpoint as it is now.
- * @param {string} id
- * @returns {Promise<Definition>}
+ * interruptJobs ends the jobs of a simulator state that has been replaced. A restarted server may have
+ * restored any earlier moment or nothing, so the user decides whether to continue a re-creation.
  */
-async function definitionOf(id) {
-  const [old, zoneGroups] = await Promise.all([look(azurePath(id)), look(azurePath(`${id}/privateDnsZoneGroups`))]);
-  if (!old?.properties) throw new Refusal(`Cannot read ${nameOf(id)} in Azure. ${old?.error?.message || ''}`);
-  /** @type {(list: {name: string, properties: Record<string, unknown>}[] | undefined, ...fields: string[]) => unknown[]} */
-  const only = (list = [], ...fields) => list.map(({ name, properties }) => ({ name, properties: Object.fromEntries(fields.map((f) => [f, properties[f]])) }));
-  const p = old.properties, connectionFields = ['privateLinkServiceId', 'groupIds', 'requestMessage'];
-  return {
-    body: { location: old.location, tags: old.tags, properties: {
-      subnet: { id: p.subnet.id },
-      customNetworkInterfaceName: p.customNetworkInterfaceName || undefined,
-      applicationSecurityGroups: p.applicationSecurityGroups,
-      ipConfigurations: only(p.ipConfigurations, 'privateIPAddress', 'groupId', 'memberName'),
-      privateLinkServiceConnections: only(p.privateLinkServiceConnections, ...connectionFields),
-      manualPrivateLinkServiceConnections: only(p.manualPrivateLinkServiceConnections, ...connectionFields),
-    } },
-    zoneGroups: (zoneGroups?.value || []).map((/** @type {{id: string, properties: any}} */ g) =>
-      ({ path: azurePath(g.id), body: { properties: { privateDnsZoneConfigs: only(g.properties.privateDnsZoneConfigs, 'privateDnsZoneId') } } })),
-  };
+function interruptJobs() {
+  const names = namesOf(jobs().map((job) => ({ name: nameOf(job.id) })));
+  saveJobs(store.wasReset ? [] : jobs().filter(hasDefinition).map((job) => ({ ...job, error: 'The server restarted.' })));
+  if (names) say(store.wasReset ? `The simulator state was replaced, which canceled the changes to ${names}.` : `The server restarted, which stopped the changes to ${names}.`, true);
 }
 
-/** @param {Job} job @param {Snapshot} now */
-const endpointIn = (job, now) => now.privateEndpoints.find((e) => e.id.toLowerCase() === job.id.toLowerCase());
-
-/** @param {Job} job @param {Snapshot} now */
-const registrationIn = (job, now) => now.connections.find((c) => c.endpointId.toLowerCase() === job.id.toLowerCase() && registrations(c) === job.registrations);
-
-/** requestSteps are the steps that change something. @type {Record<string, (job: Job, now: Snapshot) => Promise<unknown>>} */
-const requestSteps = {
-  DeleteEndpoint: (job) => send('DELETE', azurePath(job.id)),
-  async Unregister(job, now) {
-    const listed = now.connections.find((c) => `${registrations(c)}/${c.id}` === job.registration);
-    if (listed && listed.state !== 'DELETING') await send('DELETE', job.registration);
-  },
-  CreateEndpoint: (job) => send('PUT', azurePath(job.id), job.definition?.body),
-  async CreateZoneGroup({ definition }) {
-    if (!definition) return;
-    await send('PUT', definition.zoneGroups[0].path, definition.zoneGroups[0].body);
-    definition.zoneGroups.shift();
-  },
-  async Accept(job, now) {
-    if (registrationIn(job, now)?.state === 'DISCOVERED') await send('POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
-  },
-};
-
-/** waitSteps report whether a wait is over, and throw if it has failed. @type {Record<string, (job: Job, now: Snapshot) => boolean>} */
-const waitSteps = {
-  WaitForEndpoint(job, now) {
-    const state = endpointIn(job, now)?.provisioningState;
-    if (state && state !== 'Deleting') throw new Refusal('Azure failed to delete the private endpoint.', 'azure', 400);
-    return !state;
-  },
-  WaitForUnregistration: (job, now) => registrationIn(job, now)?.state !== 'DELETING',
-  WaitForCreation(job, now) {
-    const state = endpointIn(job, now)?.provisioningState;
-    if (!state || state === 'Failed') throw new Refusal('Azure failed to create the private endpoint.', 'azure', 400);
-    return state === 'Succeeded';
-  },
-  WaitForDiscovery(job, now) {
-    const status = endpointIn(job, now)?.connectionStatus;
-    if (status !== 'Pending' && status !== 'Approved') throw new Refusal('The new private endpoint was rejected or deleted.', 'azure', 400);
-    return Boolean(registrationIn(job, now));
-  },
-};
-
-/**
- * stepJob takes the job's steps until it has sent a request or has to wait. After a request, the
- * snapshot is out of date.
- * @param {Job} job
- * @param {Snapshot} now
- */
+/** stepJob plans a job if necessary, and takes its next steps. @param {Job} job @param {import('./store.js').Snapshot} now */
 async function stepJob(job, now) {
-  if (job.steps[0] === 'Plan') await planJob(job);
-  while (job.steps.length && waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
-  const request = requestSteps[job.steps[0]];
-  if (!request) return;
-  await request(job, now);
-  job.steps.shift();
-  rerun = true; // a request that changed nothing causes no event
+  if (job.steps[0] === 'Plan') {
+    await planJob(job);
+    if (!jobs().includes(job)) return;
+    if (job.definition) saveJobs(jobs()); // a reload during the deletion must find the definition
+  }
+  if (await takeSteps(job, now)) rerun = true; // a request that changed nothing causes no event
 }
 
 /** permanent reports whether repeating a request would not help. Faults do not affect planning. @param {unknown} e @param {Job} job */
@@ -192,12 +123,11 @@ async function startJob(job) {
   starting.add(job);
   saveJobs([...otherJobs(job), job]);
   try {
-    if (store.snapshot) await stepJob(job, store.snapshot);
+    await stepJob(job, await call('GET', 'snapshot'));
   } catch (e) {
     // After a dropped response, the request may have taken effect. A rate limit resets soon.
     if (!job.planned || e instanceof Refusal && e.status && e.status !== 429) {
-      queue.failed++;
-      job.steps = [];
+      if (jobs().includes(job)) failJob(job, e);
       throw e;
     }
   } finally {
@@ -210,7 +140,8 @@ let proceeding = false, rerun = false;
 
 /** proceed continues all jobs. After a transient error, it pauses and tries again. */
 export async function proceed() {
-  setTasks(startedJobs()); // after a reload or a reset
+  if (store.status && queue.world !== store.status.world) interruptJobs();
+  setTasks(startedJobs()); // after a reload
   rerun = true;
   if (proceeding) return;
   proceeding = true;
@@ -226,9 +157,9 @@ export async function proceed() {
 
 /** stepJobs continues each job once. It returns false after a transient error. */
 async function stepJobs() {
-  const ready = startedJobs();
+  const ready = startedJobs().filter((job) => !job.error);
   if (!ready.length) return true;
-  /** @type {Snapshot | null} */
+  /** @type {import('./store.js').Snapshot | null} */
   const now = await call('GET', 'snapshot').catch(() => null); // the store's may be older than the last request
   if (!now) return false;
   for (const job of ready) {
@@ -237,13 +168,13 @@ async function stepJobs() {
     try {
       await stepJob(job, now);
     } catch (e) {
+      if (!jobs().includes(job)) continue; // interrupted meanwhile
       if (!permanent(e, job)) {
-        if (jobs().includes(job)) saveJobs([...otherJobs(job), job]); // the other jobs go first next time
+        saveJobs([...otherJobs(job), job]); // the other jobs go first next time
         say(`Could not ${what} yet, and will try again. ${messageOf(e)}`);
         return false;
       }
-      job.steps = [];
-      queue.failed++;
+      failJob(job, e);
       say(`${queue.total > 1 ? `${queue.failed} of ${queue.total} failed. ` : ''}Could not ${what}. ${messageOf(e)}`, true);
     }
     if (job.steps.join() !== before) saveJobs(jobs());

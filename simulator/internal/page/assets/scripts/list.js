@@ -2,6 +2,7 @@
 import { html, useRef } from '../preact-htm.js';
 import { go, link, read } from './routing.js';
 import { phone } from './components.js';
+import { leaveField } from './focus.js';
 import { changed, store } from './store.js';
 
 /** @typedef {import('./routing.js').Address} Address */
@@ -62,10 +63,10 @@ export function onKey(event) {
   const at = read(location.hash);
   if (event.key === 'Escape') {
     if (target !== filter && target.matches('input:not([type=checkbox]), select')) {
-      target.blur();
+      leaveField(target);
       return;
     }
-    if (target === filter) filter?.blur();
+    if (target === filter) leaveField(target);
     if (at.text || at.only) {
       if (filter) filter.value = '';
       go(refilter(at, { text: '', only: '' }), true);

@@ -94,14 +94,45 @@ function rowOf(e, here, owner) {
     here, ...owner, created: times?.createdAt, due: times?.dueAt ? Date.parse(times.dueAt) : 0,
   };
   const task = store.tasks.get(key), state = stateOf(r, store.verdicts[key]), resourceGroup = e.id.split('/')[4];
-  // Between two steps of a job, the endpoint only seems to need attention.
-  const [word, tone, why] = task && state[1] !== 'busy' ? /** @type {typeof state} */ ([actionLabels[task.action], 'busy', '']) : state;
+  const [word, tone, why] = task ? stateDuring(task, state) : state;
   const text = [r.name, resourceGroup, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
   return { ...r, word, tone, why, text, task };
 }
 
+/**
+ * stateDuring returns the state of an endpoint that has a job. Between two steps, the endpoint only
+ * seems to need attention.
+ * @param {import('./store.js').Task} task
+ * @param {[string, Tone, string]} state
+ * @returns {[string, Tone, string]}
+ */
+function stateDuring(task, state) {
+  if (task.error) return state[1] === 'good' ? state : ['Unfinished', 'bad', 'the re-creation stopped'];
+  return state[1] === 'busy' ? state : [actionLabels[task.action], 'busy', ''];
+}
+
+/** isPaused reports whether a cluster is pausing, paused or resuming. @param {Cluster | undefined} cluster */
+export const isPaused = (cluster) => ['PAUSING', 'PAUSED', 'RESUMING'].includes(cluster?.state || '');
+
+/** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {Row} r */
+export const isBroken = (r) => r.tone === 'bad' && !['Cluster paused', 'Unreachable', 'Unfinished'].includes(r.word);
+
+/** obstacleOf returns why an endpoint could not be created and accepted now, or "". @param {Row} r */
+export function obstacleOf({ cluster, group, target, location }) {
+  if (!cluster || !group) {
+    const exists = store.snapshot?.privateLinkServices.some((p) => [p.id, p.alias].some((name) => name.toLowerCase() === target.toLowerCase()));
+    return /privateLinkService/i.test(target) && !exists ? 'Its cluster or service was deleted.' : '';
+  }
+  if (cluster.state !== 'ACTIVE') return `Its cluster is ${cluster.state.toLowerCase()}.`;
+  if (group.serviceState !== 'ACTIVE') return 'Its cluster’s endpoint service is not active.';
+  return location && location !== regionOf(cluster) ? `It is not in the cluster’s region (${regionOf(cluster)}).` : '';
+}
+
 /** repairable reports whether a broken endpoint can be kept, because its connection can still be approved. @param {Row} r */
-export const repairable = (r) => r.tone === 'bad' && r.connection === 'Pending' && Boolean(r.group);
+export const repairable = (r) => isBroken(r) && r.connection === 'Pending' && Boolean(r.group) && !obstacleOf(r);
+
+/** renewable reports whether an endpoint can be deleted and re-created. @param {Row} r */
+export const renewable = (r) => Boolean(r.provisioning) && !obstacleOf(r);
 
 /** clusterName returns a cluster's display name. @param {string | undefined} id */
 export function clusterName(id = '') {
@@ -142,7 +173,7 @@ function stateOf({ provisioning, connection, here, address, cluster, group }, ve
   if (status !== 'ACTIVE') return ['Pending', 'busy', 'waiting to be discovered'];
   if (connection !== 'Approved') return ['Replaced', 'bad', 're-created after it was accepted'];
   if (here?.privateIpAddress !== address) return ['Wrong address', 'bad', `expected ${here?.privateIpAddress || 'no IP address'}`];
-  if (['PAUSING', 'PAUSED', 'RESUMING'].includes(cluster?.state || '')) return ['Cluster paused', 'bad', 'not accepting connections'];
+  if (isPaused(cluster)) return ['Cluster paused', 'bad', 'not accepting connections'];
   return ['Unreachable', 'bad', verdict?.reason || ''];
 }
 
@@ -170,5 +201,5 @@ export const matches = (text, filter) => filter.toLowerCase().split(/\s+/).every
 export const shownBy = ({ only, text }, r) => (!only || r.tone === only) && text.toLowerCase().split(/\s+/).every((w) =>
   r.text.includes(w) || w === r.cluster?.id || r.here?.host.startsWith(w) || w.startsWith('/subscriptions/') && r.key.startsWith(w));
 
-/** namesOf lists the first four names. @param {Row[]} list */
+/** namesOf lists the first four names. @param {{name: string}[]} list */
 export const namesOf = (list) => list.slice(0, 4).map((r) => r.name).join(', ') + (list.length > 4 ? ` and ${list.length - 4} more` : '');

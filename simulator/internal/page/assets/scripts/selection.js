@@ -1,10 +1,11 @@
 // Bulk actions on the selected endpoints, and the "Clean up" panel.
-import { html, useState, useEffect } from '../preact-htm.js';
+import { html, useEffect } from '../preact-htm.js';
 import { go, within } from './routing.js';
 import { act } from './jobs.js';
 import { Do, Head, Mark } from './components.js';
-import { changed, now, say, store, useStore } from './store.js';
-import { actionLabels, endpoints, many, namesOf, repairable, shownBy } from './rows.js';
+import { selectRows } from './picks.js';
+import { now, say, useStore } from './store.js';
+import { actionLabels, endpoints, many, namesOf, renewable, repairable, shownBy } from './rows.js';
 import { loss } from './verdict.js';
 
 /**
@@ -15,7 +16,7 @@ import { loss } from './verdict.js';
 /** begin returns a handler that starts an action for the rows and closes the panel. @param {import('./store.js').Action} action @param {Row[]} rows */
 const begin = (action, rows) => async () => {
   await act(action, rows);
-  store.picked = new Set();
+  selectRows([]);
   say(`Started ${actionLabels[action].toLowerCase()} ${rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint')}`);
   go(within('endpoints'));
 };
@@ -28,34 +29,38 @@ const cancel = () => html`<a class="button" href=${within('endpoints')}>Cancel</
 /** hiddenNote reports how many endpoints an action skips because of the filter. @param {number} n */
 const hiddenNote = (n) => n > 0 && html`<p class="cause">The filter hides ${many(n, 'more endpoint')}, which will not be changed.</p>`;
 
+/** eligible report whether an action of the route can succeed for a row. @type {Record<string, (r: Row) => boolean>} */
+const eligible = { accept: (r) => r.tone === 'wait', repair: repairable, again: renewable };
+
 /**
  * Selection offers actions for the selected rows that the filter shows. If the route names an action,
  * it asks to confirm that action.
  * @param {{at: Address}} props
  */
 export function Selection({ at }) {
-  const { picked } = useStore(), what = at.parts[0] || '', selected = endpoints().filter((r) => picked.has(r.key) && !r.task), rows = selected.filter((r) => shownBy(at, r));
+  const { picked } = useStore(), what = at.parts[0] || '';
+  const selected = endpoints().filter((r) => picked.has(r.key) && !r.task && (eligible[what]?.(r) ?? true)), rows = selected.filter((r) => shownBy(at, r));
   const hidden = hiddenNote(selected.length - rows.length);
   const one = rows.length === 1, them = one ? rows[0].name : many(rows.length, 'endpoint');
-  const acceptable = rows.filter((r) => r.tone === 'wait'), renewable = rows.filter((r) => r.provisioning && r.cluster);
-  const anew = (/** @type {string} */ kind) => html`<${Do} kind=${kind} does=${begin('re-create', renewable)}>Re-create${kind && ` ${one ? them : renewable.length}`}<//>`;
+  const renewed = rows.filter(renewable);
+  const anew = (/** @type {string} */ kind) => html`<${Do} kind=${kind} does=${begin('re-create', renewed)}>Re-create${kind && ` ${one ? them : renewed.length}`}<//>`;
   const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.name}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
   const head = html`<${Head} back=${within('endpoints')}>Selection<//>`;
   if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>${hidden}`;
-  if (what === 'accept' && acceptable.length) {
+  if (what === 'accept') {
     return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${hidden}
-      <${Do} kind="main" more=${cancel()} does=${begin('accept', acceptable)}>Accept ${them}<//>${list}`;
+      <${Do} kind="main" more=${cancel()} does=${begin('accept', rows)}>Accept ${them}<//>${list}`;
   }
   if (what === 'repair') {
     return html`${head}<h2 class="verdict">Repair ${them}?</h2><p class="cause">Each private endpoint is kept and accepted. An old registration is deleted first, and its host name stops working.</p>${hidden}
-      <${Do} kind="main" more=${cancel()} why=${!rows.every(repairable) && 'Select only endpoints that can be repaired.'} does=${begin('repair', rows)}>Repair ${them}<//>${list}`;
+      <${Do} kind="main" more=${cancel()} does=${begin('repair', rows)}>Repair ${them}<//>${list}`;
   }
-  if (what === 'again' && renewable.length) {
+  if (what === 'again') {
     return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${loss(rows)}</p>${hidden}
       <div class="group-buttons">${anew('main')}${cancel()}</div>${list}`;
   }
   return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${hidden}
-    <${Removal} rows=${rows} more=${what || !renewable.length ? cancel() : anew('')}/>${list}`;
+    <${Removal} rows=${rows} more=${what || !renewed.length ? cancel() : anew('')}/>${list}`;
 }
 
 const hour = 36e5;
@@ -70,20 +75,19 @@ const forgotten = [
 /** CleanUp selects orphaned and broken endpoints for deletion, among those that the filter shows. @param {{at: Address}} props */
 export function CleanUp({ at }) {
   const { picked } = useStore(), all = endpoints().filter((r) => shownBy(at, r)), rows = all.filter((r) => picked.has(r.key) && !r.task);
-  const [sets, set] = useState([true, true, true, false]);
-  const tick = (/** @type {boolean[]} */ on) => {
-    set(on);
-    store.picked = new Set(all.filter((r) => forgotten.some(([, fits], i) => on[i] && fits(r))).map((r) => r.key));
-    changed();
-  };
-  useEffect(() => tick(sets), [at.only, at.text]);
+  const categories = forgotten.map(([, fits]) => all.filter((r) => fits(r) && !r.task));
+  useEffect(() => {
+    const unused = categories.slice(0, -1).flat(); // the last category may still serve clients, so it never joins the others unasked
+    selectRows(unused.length ? unused : categories.flat());
+  }, []);
   return html`<${Head} back=${within('endpoints')}>Clean up<//>
     <h2 class="verdict">${rows.length ? `Delete ${many(rows.length, 'endpoint')}?` : 'No endpoints selected'}</h2>
     <p class="cause">${rows.length ? html`${loss(rows)} The ${rows.length === 1 ? 'endpoint' : 'endpoints'} will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}
     ${rows.length > 0 && html`<${Removal} rows=${rows} more=${cancel()}/>`}
-    <section><h3>Endpoints to include</h3><ul class="todo">${forgotten.map(([title, fits], i) => {
-      const found = all.filter(fits);
-      return html`<li key=${title}><input type="checkbox" id=${'set' + i} checked=${sets[i]} disabled=${!found.length} onChange=${() => tick(sets.map((/** @type {boolean} */ on, /** @type {number} */ j) => on !== (i === j)))}/>
-        <label for=${'set' + i}><b>${title}</b><span class="soft">${namesOf(found) || 'none'}</span></label><span class="soft">${found.length}</span></li>`;
+    <section><h3>Endpoints to include</h3><ul class="todo">${forgotten.map(([title], i) => {
+      const found = categories[i], n = found.filter((r) => picked.has(r.key)).length, whole = n > 0 && n === found.length;
+      const toggle = () => selectRows(whole ? rows.filter((r) => !forgotten[i][1](r)) : [...rows, ...found]);
+      return html`<li key=${title}><input type="checkbox" id=${'set' + i} checked=${whole} disabled=${!found.length} onChange=${toggle}/>
+        <label for=${'set' + i}><b>${title}</b><span class="soft">${namesOf(found) || 'none'}</span></label><span class="soft">${n > 0 && !whole && `${n} of `}${found.length}</span></li>`;
     })}</ul></section>`;
 }

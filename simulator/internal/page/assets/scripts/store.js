@@ -1,6 +1,6 @@
 // The UI's copy of the simulator state, kept current by the event stream.
 import { useState, useEffect } from '../preact-htm.js';
-import { call, command, Silence } from './api.js';
+import { call, command, messageOf, Refusal, Silence } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
@@ -20,7 +20,9 @@ import { call, command, Silence } from './api.js';
  * @typedef {{text: string, bad?: boolean}} Message
  * @typedef {{works: boolean, reason?: string}} Judgment
  * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
- * @typedef {{id: string, action: Action, target: string, subnetId: string}} Task
+ * @typedef {{body: unknown, zoneGroups: {path: string, body: unknown}[]}} Definition
+ * A Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
+ * @typedef {{id: string, action: Action, target: string, subnetId: string, definition?: Definition, error?: string}} Task
  */
 
 export const store = {
@@ -29,6 +31,7 @@ export const store = {
   live: false, // the event stream is open
   lost: 0, // when the stream was lost, as performance.now()
   lostAt: 0, // when the stream was lost, as Date.now()
+  wasReset: false, // a reset or a load replaced the previous state, not a restart of the server
   snapshot: /** @type {Snapshot | null} */ (null),
   verdicts: /** @type {Record<string, Judgment | undefined>} */ ({}), // by lower-case endpoint ID
   times: /** @type {Map<string, {createdAt: string, dueAt?: string}>} */ (new Map()), // by lower-case endpoint ID
@@ -36,7 +39,7 @@ export const store = {
   faults: /** @type {Faults} */ ({ faults: [], failures: [] }),
   routes: /** @type {string[]} */ ([]),
   owners: /** @type {Map<string, string>} */ (new Map()), // endpoint ID by TiDB Cloud's connection ID
-  picked: /** @type {Set<string>} */ (new Set()), // keys of the selected endpoints
+  picked: /** @type {Map<string, import('./rows.js').Row>} */ (new Map()), // the selected endpoints as they were when selected, by key
   tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by lower-case endpoint ID
   file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
@@ -67,12 +70,12 @@ export function useStore() {
 let runningTasks = new Map();
 
 /**
- * setTasks reports the running jobs. A finished job stays in store.tasks until a snapshot shows its
+ * setTasks reports the unfinished jobs. A finished job stays in store.tasks until a snapshot shows its
  * result, so that the UI does not offer the same action again.
  * @param {Task[]} tasks
  */
 export function setTasks(tasks) {
-  const added = tasks.some((task) => !runningTasks.has(task.id.toLowerCase()));
+  const added = tasks.some((task) => runningTasks.get(task.id.toLowerCase()) !== task);
   if (!added && tasks.length === runningTasks.size) return;
   runningTasks = new Map(tasks.map((task) => [task.id.toLowerCase(), task]));
   void refresh();
@@ -122,14 +125,15 @@ export function listen() {
     const last = store.status;
     store.status = /** @type {Status} */ (JSON.parse(m.data));
     store.heard = performance.now();
-    store.live = true;
     if (store.message?.text === refusedWith) store.message = null;
     const another = last?.world !== store.status.world;
     if (another) {
+      store.wasReset = store.live; // a restart ends the stream
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
     }
+    store.live = true;
     if (another || last?.version !== store.status.version) refresh();
     changed();
   };
@@ -160,30 +164,50 @@ async function refused() {
 }
 
 let loading = false, more = false;
+/** @type {(() => void)[]} */
+const rereading = [];
+
+/** reread waits until the store shows every change that was made before the call, or until that read has failed. @returns {Promise<void>} */
+export const reread = () => new Promise((done) => {
+  rereading.push(done);
+  void refresh();
+});
 
 /** refresh reloads the state. Only one reload runs at a time, and it repeats if the state changed meanwhile. */
 async function refresh() {
   if (loading) { more = true; return; }
   loading = true;
-  try {
-    do {
-      more = false;
+  do {
+    more = false;
+    const waiting = rereading.splice(0);
+    try {
       await readAll();
       changed();
-      await new Promise((done) => { setTimeout(done, 200); });
-    } while (more);
+    } catch (e) {
+      if (!(e instanceof Silence)) say(messageOf(e), true); // the bottom bar already reports a lost connection
+    }
+    for (const done of waiting) done();
+    await new Promise((done) => { setTimeout(done, 200); });
+  } while (more);
+  loading = false;
+}
+
+/** newEntries reads the journal entries that the event stream has announced. @returns {Promise<Entry[]>} */
+async function newEntries() {
+  const after = store.entries.at(-1)?.Number || 0;
+  if ((store.status?.entries || 0) <= after) return [];
+  try {
+    return (await call('GET', 'journal?after=' + after)).entries;
   } catch (e) {
-    if (!(e instanceof Silence)) say(String(e instanceof Error ? e.message : e), true); // the bottom bar already reports a lost connection
-  } finally {
-    loading = false;
+    if (e instanceof Refusal && e.status === 400) return []; // a reset has just shortened the journal, and its event follows
+    throw e;
   }
 }
 
 async function readAll() {
   const world = store.status?.world, tasks = runningTasks;
-  const after = store.entries.at(-1)?.Number || 0;
-  const [{ snapshot, verdicts }, faults, journal, times, routes] = await Promise.all([
-    call('GET', 'verdicts'), call('GET', 'faults'), call('GET', 'journal?after=' + after), command('EndpointTimes'), call('GET', 'routes'),
+  const [{ snapshot, verdicts }, faults, entries, times, routes] = await Promise.all([
+    call('GET', 'verdicts'), call('GET', 'faults'), newEntries(), command('EndpointTimes'), call('GET', 'routes'),
   ]);
   if (world !== store.status?.world) { more = true; return; } // the state was replaced meanwhile
   store.snapshot = snapshot;
@@ -193,7 +217,7 @@ async function readAll() {
   store.routes = routes.routes;
   store.times = new Map(Object.entries(times.privateEndpoints).map(([id, t]) => [id.toLowerCase(), t]));
   for (const c of snapshot.connections) store.owners.set(c.id, c.endpointId);
-  keep(journal.entries);
+  keep(entries);
   if (document.hidden) listen();
 }
 

@@ -1,6 +1,6 @@
 // The timeline of requests and commands, each with its effects nested below it.
 import { html, useRef, useState } from '../preact-htm.js';
-import { link } from './routing.js';
+import { link, within } from './routing.js';
 import { brokenStates, changes, deeds, failed, folded } from './entries.js';
 import { Bar, useLatest } from './list.js';
 import { Icon } from './components.js';
@@ -30,7 +30,8 @@ export function Timeline({ at }) {
   }
   const [heading, hint] = whyEmpty(at);
   const fresh = newer > 0 && html`<button type="button" class="small" onClick=${() => { letIn(); more((/** @type {number} */ m) => m + 1); }}>${newer} new</button>`;
-  return html`<div class="list" ref=${ref}><${Bar} at=${at} label="Filter the timeline" fresh=${fresh} choices=${[['', 'Changes', ''], ['failed', 'Failed requests', wrong.length], ['all', 'All requests', '']]}/>
+  return html`<div class="list" ref=${ref}><${Bar} at=${at} label="Filter the timeline" fresh=${fresh} more=${html`<a class="button phone" href=${within('timeline', ['export'])}>Export</a>`}
+    choices=${[['', 'Changes', ''], ['failed', 'Failed requests', wrong.length], ['all', 'All requests', '']]}/>
     ${found.length ? html`<table class="rows time"><caption class="hidden">Timeline, newest first</caption>${days.map(([day, of]) => html`<tbody key=${day}>
       <tr class="day"><th scope="rowgroup" colspan="4">${day}</th></tr>${of.map((d) => html`<${Happened} key=${d.number} d=${d} at=${at} chosen=${d.number === chosen}/>`)}</tbody>`)}</table>`
       : html`<div class="empty"><h2>${heading}</h2><p>${hint}</p></div>`}

@@ -1,0 +1,28 @@
+package browser
+
+// Conditions for hold.
+const (
+	stateReads = `url.endsWith('/verdicts')`
+	deletes    = `init?.body?.includes('"DELETE"')`
+)
+
+// hold delays the page's requests that match a condition on url and init, until release is called.
+// window.held lists the bodies of these requests.
+func (b *tab) hold(condition string) (release func()) {
+	b.Helper()
+	b.eval(`(() => {
+		const real = fetch, released = new Promise(done => { window.release = done; });
+		window.held = [];
+		window.fetch = async (url, init) => {
+			if (`+condition+`) {
+				window.held.push(init?.body);
+				await released;
+			}
+			return real(url, init);
+		};
+	})()`, nil)
+	return func() {
+		b.Helper()
+		b.eval(`release()`, nil)
+	}
+}

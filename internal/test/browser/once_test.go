@@ -1,0 +1,72 @@
+package browser
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// clickAgain clicks an element after the page has had time to handle a response. count is 2 for the
+// second half of a double click.
+func (b *tab) clickAgain(selector string, count int) {
+	b.Helper()
+	b.eval(`fetch('/_sim/health').then(() => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))))`, nil)
+	var at struct{ X, Y float64 }
+	b.until(`document.querySelector(` + quoted(selector) + `)`)
+	b.eval(`(box => ({X: box.x + 5, Y: box.y + 5}))(document.querySelector(`+quoted(selector)+`).getBoundingClientRect())`, &at)
+	b.run(chromedp.MouseClickXY(at.X, at.Y, chromedp.ClickCount(count)))
+}
+
+func TestWizardActsOnceWhileReadsAreSlow(t *testing.T) {
+	t.Parallel()
+	const button = ".steps .now .main"
+	w := newWorld(t, nil)
+	b := open(t, w.page("#/new/"+w.cluster.NodeGroupID))
+	b.fill("#name", "pe")
+	twice := func(label, message string) {
+		b.until(`document.querySelector('` + button + `:enabled').innerText === ` + quoted(label))
+		release := b.hold(stateReads)
+		b.click(label)
+		b.sees(message)
+		b.clickAgain(button, 1)
+		b.run(chromedp.Focus(".steps .now input", chromedp.ByQuery), chromedp.KeyEvent(kb.Enter))
+		release()
+	}
+	twice("Create endpoint", "Creating pe")
+	b.verdict("pe is being created")
+	b.click("Skip the wait")
+	twice("Accept endpoint", "Accepted pe")
+	b.verdict("pe is being activated")
+	w.sim.Journal().AssertWrites(t, "PUT privateEndpoints/pe", "POST privateEndpointConnections")
+	b.until(`!document.querySelector('.message.bad')`)
+	b.quiet()
+}
+
+// TestDoubleClickActsOnce sends the second click when the button already offers another action.
+func TestDoubleClickActsOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "pe")
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete…")
+	b.verdict("Delete pe?")
+	b.clickAgain(".panel .main", 2)
+
+	b.click("Faults")
+	b.click("Take Azure down")
+	b.until(`document.querySelector('.cards [aria-pressed=true]:enabled')`)
+	b.clickAgain(".cards [aria-pressed=true]", 2)
+
+	release := b.hold(stateReads)
+	b.click("Drop the response")
+	b.clickAgain(".faults section:nth-of-type(2) .cards button", 1)
+	release()
+	b.sees("+1 more")
+	if faults, deletions := w.sim.Faults(), w.deletions(); len(faults) != 2 || len(deletions) != 0 {
+		t.Errorf("got the faults %v and the deletions %q, want two faults and no deletion", faults, deletions)
+	}
+	b.quiet()
+}

@@ -1,0 +1,179 @@
+package browser
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+const (
+	isReady      = heading + ` === 'pe is ready for connections'`
+	isUnfinished = heading + ` === 'The re-creation of pe did not finish'`
+)
+
+// addRejectedWithSettings adds the rejected endpoint pe, which has tags, a static IP address, a network
+// interface name and a private DNS zone group. The returned function checks that pe has these settings.
+func (w *world) addRejectedWithSettings() (wantSettings func()) {
+	w.Helper()
+	id, version := w.endpointID("pe"), "?api-version=2025-09-01"
+	zone := strings.Replace(id, "privateEndpoints/pe", "privateDnsZones/example.internal", 1)
+	w.send("PUT", zone+"?api-version=2024-06-01", `{"location":"global"}`)
+	w.send("PUT", id+version, fmt.Sprintf(`{"location":"eastus2","tags":{"team":"orders"},"properties":{"subnet":{"id":%q},"customNetworkInterfaceName":"nic-orders",
+			"ipConfigurations":[{"name":"static","properties":{"privateIPAddress":"10.0.0.50"}}],
+			"manualPrivateLinkServiceConnections":[{"name":"c","properties":{"privateLinkServiceId":%q}}]}}`, w.subnet, w.cluster.ServiceID))
+	w.settle()
+	w.send("PUT", id+"/privateDnsZoneGroups/default"+version, fmt.Sprintf(`{"properties":{"privateDnsZoneConfigs":[{"name":"z","properties":{"privateDnsZoneId":%q}}]}}`, zone))
+	w.accept("pe", w.cluster, "10.0.0.50")
+	w.settle()
+	w.command("RejectConnection", "endpointId", id)
+
+	return func() {
+		w.Helper()
+		if got := w.address("pe"); got != "10.0.0.50" {
+			w.Errorf("the IP address is %s, want 10.0.0.50", got)
+		}
+		for path, wanted := range map[string][]string{id: {`"team":"orders"`, `/networkInterfaces/nic-orders"`}, id + "/privateDnsZoneGroups/default": {zone}} {
+			var document struct{ Body json.RawMessage }
+			w.get("documents?path="+url.QueryEscape(path+version), &document)
+			for _, want := range wanted {
+				if !strings.Contains(string(document.Body), want) {
+					w.Errorf("%s is missing in %s", want, document.Body)
+				}
+			}
+		}
+	}
+}
+
+func TestRecreationKeepsSettings(t *testing.T) {
+	t.Parallel()
+	onBothServers(t, func(t *testing.T, w *world) {
+		wantSettings := w.addRejectedWithSettings()
+		b := open(t, w.page("#/endpoints/pe"))
+		b.click("Delete and re-create")
+		b.settleUntil(w, isReady)
+		wantSettings()
+		b.quiet()
+	})
+}
+
+// TestFailedRecreationCanBeRetried lets each attempt get one step further.
+func TestFailedRecreationCanBeRetried(t *testing.T) {
+	t.Parallel()
+	onBothServers(t, func(t *testing.T, w *world) {
+		wantSettings := w.addRejectedWithSettings()
+		w.post("commands/LimitPrivateEndpoints", `{"most":0,"full":true}`)
+		b := open(t, w.page("#/endpoints/pe"))
+		b.click("Delete and re-create")
+		b.settleUntil(w, isUnfinished)
+		b.run(chromedp.Reload())
+		b.until(isUnfinished + ` && ` + warnsBeforeClosing)
+		b.sees(`"team": "orders"`)
+
+		w.post("commands/LimitPrivateEndpoints", `{"most":0}`)
+		for _, attempt := range []struct{ fault, cause string }{
+			{`{"method":"PUT","status":409}`, "Azure returned an error: Conflict"},
+			{`{"method":"PUT","later":true}`, "Azure failed to create the private endpoint."},
+			{`{"method":"PUT","path":"privateDnsZoneGroups/*","status":403}`, "Azure returned an error: Forbidden"},
+		} {
+			w.post("faults", attempt.fault)
+			b.click("Retry")
+			b.settleUntil(w, `document.querySelector('.panel .cause').innerText.startsWith(`+quoted(attempt.cause)+`)`)
+		}
+		b.click("Retry")
+		b.settleUntil(w, isReady+` && !`+warnsBeforeClosing)
+		wantSettings()
+		if got := w.deletions(); len(got) != 2 {
+			t.Errorf("the deletions are %q, want one in each cloud", got)
+		}
+		b.quiet()
+	})
+}
+
+// TestRecreationSurvivesARestart restarts the server while neither cloud has the endpoint.
+func TestRecreationSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	w, address := newWorld(t, nil), testport.Reserve(t)
+	server := serveAt(t, address, w.sim)
+	t.Cleanup(func() { stop(server) })
+	w.base = server.URL
+	wantSettings := w.addRejectedWithSettings()
+	w.post("faults", `{"method":"PUT","status":503,"times":-1}`)
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.settleUntil(w, `document.body.innerText.includes('Could not re-create pe yet')`)
+
+	stop(server)
+	b.sees("Connection lost")
+	var state bytes.Buffer
+	w.must(w.sim.Save(&state))
+	restarted, err := simulator.Load(&state, &simulator.Options{Clock: simulator.Manual()})
+	w.must(err)
+	server, w.sim = serveAt(t, address, restarted), restarted
+	b.sees("The server restarted, which stopped the changes to pe.")
+	b.until(isUnfinished)
+	b.click("Retry")
+	b.settleUntil(w, isReady)
+	wantSettings()
+}
+
+func TestUnfinishedRecreationsCanBeDiscarded(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateRejected, "one", "three", "two")
+	w.must(w.sim.InjectFault(simulator.Fault{Method: "PUT", Status: 409, Times: 3}))
+	b := open(t, w.page(""))
+	b.click("Re-create…")
+	b.click("Re-create 3")
+	b.settleUntil(w, `document.querySelector('.progress').innerText.startsWith('3 re-creations did not finish')`)
+	b.click("three")
+	b.verdict("The re-creation of three did not finish")
+	b.click("Discard settings")
+	b.sees("This tab keeps the settings of one, two.")
+	b.click("Retry")
+	b.settleUntil(w, heading+` === 'All endpoints are working' && !`+warnsBeforeClosing)
+	b.until(names + `.join() === 'one,two'`)
+	b.quiet()
+}
+
+func TestRecreationIsOfferedOnlyIfItCanSucceed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	paused, deleted := w.sim.AddCluster(simulator.Cluster{}), w.sim.AddCluster(simulator.Cluster{})
+	w.connect("orphaned", deleted, "")
+	w.connect("asleep", paused, "")
+	w.command("RejectConnection", "endpointId", w.endpointID("asleep"))
+	w.command("PauseCluster", "clusterId", paused.ClusterID)
+	w.send("DELETE", "/v1beta1/clusters/"+deleted.ClusterID, "null")
+	w.settle()
+	b := open(t, w.page(""))
+	wantButtons := func(want ...string) {
+		t.Helper()
+		var got []string
+		b.eval(`[...document.querySelectorAll('.panel :is(.do, .todo) button')].map(e => e.innerText)`, &got)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("buttons (-want +got):\n%s", diff)
+		}
+	}
+	b.verdict("0 of 2 endpoints work")
+	wantButtons("Delete…")
+	b.click("orphaned")
+	b.sees("The endpoint cannot be re-created. Its cluster or service was deleted.")
+	wantButtons("Delete…")
+	b.click("Select asleep")
+	b.verdict("1 endpoint selected")
+	wantButtons("Delete asleep")
+	b.click("asleep")
+	b.click("Resume the cluster")
+	b.click("Skip the wait")
+	b.sees("Delete and re-create")
+	b.quiet()
+}

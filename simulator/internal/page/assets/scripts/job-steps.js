@@ -1,0 +1,164 @@
+// The steps of a job, which deletes, re-creates, repairs or accepts one endpoint.
+import { registrations } from './actions.js';
+import { azurePath, call, look, Refusal, send } from './api.js';
+import { store } from './store.js';
+import { find, nameOf, obstacleOf } from './rows.js';
+
+/**
+ * @typedef {import('./rows.js').Row} Row
+ * @typedef {import('./store.js').Snapshot} Snapshot
+ * @typedef {import('./store.js').Definition} Definition
+ * Job contains the remaining steps for one endpoint. planned is the initial number of steps.
+ * seen is the endpoint's row when the user chose the action. registration is the path of the
+ * registration to delete, or "". registrations is the path at which to accept the new endpoint.
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, seen: Pick<Row, 'connection' | 'here'>, registration: string, registrations: string}} Job
+ */
+
+/** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
+const mayWork = (status) => status === 'Pending' || status === 'Approved';
+
+/** planJob sets a job's steps from the current state of its endpoint. @param {Job} job */
+export async function planJob(job) {
+  const r = find(job.id);
+  if (!r) throw new Refusal('The endpoint no longer exists.');
+  if (r.provisioning && r.target.toLowerCase() !== job.target.toLowerCase()) throw new Refusal('Another endpoint now has its name.');
+  if (job.action !== 'delete' && obstacleOf(r)) throw new Refusal(obstacleOf(r));
+  const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
+  const isNew = job.retried && r.provisioning !== 'Deleting' && mayWork(r.connection); // an earlier attempt got this far
+  const steps = isNew ? [] : job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
+  if (job.action === 're-create') {
+    steps.push('CreateEndpoint', 'WaitForCreation', 'CreateZoneGroups');
+    if (group) steps.push('WaitForDiscovery', 'Accept');
+  }
+  if (steps.includes('CreateEndpoint')) job.definition ||= await definitionOf(r.id);
+  Object.assign(job, { steps, planned: steps.length, registration: r.here ? `${registrations(r.here)}/${r.here.id}` : '', registrations: group ? registrations(group) : '' });
+}
+
+/** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
+const repairSteps = (r) => [
+  ...r.provisioning === 'Failed' ? ['CreateEndpoint', 'WaitForCreation'] : [],
+  ...r.here?.state === 'ACTIVE' || r.here?.state === 'FAILED' ? ['Unregister', 'WaitForUnregistration'] : [],
+  'WaitForDiscovery', 'Accept',
+];
+
+/**
+ * deletionSteps returns the steps of the library's plan. Without the library or a cluster, Azure
+ * comes first, because nothing has changed if Azure denies that.
+ * @param {Row} r
+ * @param {{clusterId: string, nodeGroupId: string} | undefined} group
+ * @returns {Promise<string[]>}
+ */
+async function deletionSteps(r, group) {
+  if (group && store.routes.includes('POST /_sim/plan-disconnect')) return (await call('POST', 'plan-disconnect', { ...group, endpointId: r.id })).actions;
+  return [...r.provisioning ? ['DeleteEndpoint', 'WaitForEndpoint'] : [], ...r.here && r.here.state !== 'DISCOVERED' ? ['Unregister', 'WaitForUnregistration'] : []];
+}
+
+/**
+ * definitionOf returns the requests that create an endpoint as it is now.
+ * @param {string} id
+ * @returns {Promise<Definition>}
+ */
+async function definitionOf(id) {
+  const [old, zoneGroups] = await Promise.all([look(azurePath(id)), look(azurePath(`${id}/privateDnsZoneGroups`))]);
+  if (!old?.properties) throw new Refusal(`Cannot read ${nameOf(id)} in Azure. ${old?.error?.message || ''}`);
+  /** @type {(list: {name: string, properties: Record<string, unknown>}[] | undefined, ...fields: string[]) => unknown[]} */
+  const only = (list = [], ...fields) => list.map(({ name, properties }) => ({ name, properties: Object.fromEntries(fields.map((f) => [f, properties[f]])) }));
+  const p = old.properties, connectionFields = ['privateLinkServiceId', 'groupIds', 'requestMessage'];
+  return {
+    body: { location: old.location, tags: old.tags, properties: {
+      subnet: { id: p.subnet.id },
+      customNetworkInterfaceName: p.customNetworkInterfaceName || undefined,
+      applicationSecurityGroups: p.applicationSecurityGroups,
+      ipConfigurations: only(p.ipConfigurations, 'privateIPAddress', 'groupId', 'memberName'),
+      privateLinkServiceConnections: only(p.privateLinkServiceConnections, ...connectionFields),
+      manualPrivateLinkServiceConnections: only(p.manualPrivateLinkServiceConnections, ...connectionFields),
+    } },
+    zoneGroups: (zoneGroups?.value || []).map((/** @type {{id: string, properties: any}} */ g) =>
+      ({ path: azurePath(g.id), body: { properties: { privateDnsZoneConfigs: only(g.properties.privateDnsZoneConfigs, 'privateDnsZoneId') } } })),
+  };
+}
+
+/** @param {Job} job @param {Snapshot} now */
+const endpointIn = (job, now) => now.privateEndpoints.find((e) => e.id.toLowerCase() === job.id.toLowerCase());
+
+/** @param {Job} job @param {Snapshot} now */
+const registrationIn = (job, now) => now.connections.find((c) => c.endpointId.toLowerCase() === job.id.toLowerCase() && registrations(c) === job.registrations);
+
+/**
+ * checkStillUnwanted throws if another client has accepted or re-created the endpoint since the user
+ * saw it. It reads both clouds again, because the other jobs can take minutes after the snapshot.
+ * @param {Job} job
+ * @param {Snapshot} now
+ */
+async function checkStillUnwanted(job, now) {
+  const listed = registrationIn(job, now), { seen } = job;
+  const [{ properties: p }, registration] = await Promise.all([look(azurePath(job.id)), listed && look(`${job.registrations}/${listed.id}`)]);
+  const connection = (p?.manualPrivateLinkServiceConnections?.[0] || p?.privateLinkServiceConnections?.[0])?.properties.privateLinkServiceConnectionState.status;
+  const state = registration?.endpointState, sameRegistration = listed?.id === seen.here?.id && state === seen.here?.state;
+  const accepted = ['PENDING', 'ACTIVE'].includes(state) && !sameRegistration;
+  if (mayWork(connection) && (accepted || connection !== seen.connection)) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
+}
+
+/**
+ * requestSteps are the steps that change something. A step is repeated after a lost response, so it
+ * skips a change that the snapshot already shows.
+ * @type {Record<string, (job: Job, now: Snapshot) => Promise<void>>}
+ */
+const requestSteps = {
+  async DeleteEndpoint(job, now) {
+    const state = endpointIn(job, now)?.provisioningState;
+    if (!state || state === 'Deleting') return;
+    await checkStillUnwanted(job, now);
+    await send('DELETE', azurePath(job.id));
+  },
+  async Unregister(job, now) {
+    const listed = now.connections.find((c) => `${registrations(c)}/${c.id}` === job.registration);
+    if (!listed || listed.state === 'DELETING') return;
+    await checkStillUnwanted(job, now);
+    await send('DELETE', job.registration);
+  },
+  async CreateEndpoint(job, now) {
+    const state = endpointIn(job, now)?.provisioningState;
+    if (!state || state === 'Failed') await send('PUT', azurePath(job.id), job.definition?.body);
+  },
+  async CreateZoneGroups({ definition }) {
+    for (const { path, body } of definition?.zoneGroups || []) await send('PUT', path, body);
+  },
+  async Accept(job, now) {
+    if (registrationIn(job, now)?.state === 'DISCOVERED') await send('POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+  },
+};
+
+/** waitSteps report whether a wait is over, and throw if it has failed. @type {Record<string, (job: Job, now: Snapshot) => boolean>} */
+const waitSteps = {
+  WaitForEndpoint(job, now) {
+    const state = endpointIn(job, now)?.provisioningState;
+    if (state && state !== 'Deleting') throw new Refusal('Azure failed to delete the private endpoint.', 'azure', 400);
+    return !state;
+  },
+  WaitForUnregistration: (job, now) => registrationIn(job, now)?.state !== 'DELETING',
+  WaitForCreation(job, now) {
+    const state = endpointIn(job, now)?.provisioningState;
+    if (!state || state === 'Failed') throw new Refusal('Azure failed to create the private endpoint.', 'azure', 400);
+    return state === 'Succeeded';
+  },
+  WaitForDiscovery(job, now) {
+    if (!mayWork(endpointIn(job, now)?.connectionStatus)) throw new Refusal('The new private endpoint was rejected or deleted.', 'azure', 400);
+    return Boolean(registrationIn(job, now));
+  },
+};
+
+/**
+ * takeSteps takes a planned job's steps until it has to wait or has taken a request step, after which
+ * the snapshot is out of date. It reports whether it took a request step.
+ * @param {Job} job
+ * @param {Snapshot} now
+ */
+export async function takeSteps(job, now) {
+  while (job.steps.length && waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
+  const request = requestSteps[job.steps[0]];
+  if (!request) return false;
+  await request(job, now);
+  job.steps.shift();
+  return true;
+}

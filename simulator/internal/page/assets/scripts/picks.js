@@ -1,0 +1,36 @@
+// The selected endpoints.
+import { go, link, read, within } from './routing.js';
+import { changed, say, store } from './store.js';
+import { find, isBroken, namesOf, shownBy } from './rows.js';
+
+/** @typedef {import('./rows.js').Row} Row */
+
+/** selectRows replaces the selection. @param {Row[]} rows */
+export function selectRows(rows) {
+  store.picked = new Map(rows.map((r) => [r.key, r]));
+  changed();
+}
+
+/** choose selects rows and opens the confirmation for an action. @param {Row[]} rows @param {string} what */
+export function choose(rows, what) {
+  const at = read(location.hash);
+  selectRows(rows);
+  go((rows.every((r) => shownBy(at, r)) ? within : link)('selected', [what]));
+}
+
+/** stillMeant reports whether the reason to select an endpoint still holds. @param {Row} seen @param {Row} r */
+function stillMeant(seen, r) {
+  const sameEndpoint = !r.created || r.created === seen.created;
+  return sameEndpoint && (r.word === seen.word || isBroken(r));
+}
+
+/** deselectChanged keeps a confirmation from covering an endpoint that has since recovered or been replaced. */
+export function deselectChanged() {
+  const outdated = [...store.picked.values()].flatMap((seen) => {
+    const r = find(seen.key);
+    if (r && stillMeant(seen, r)) return [];
+    store.picked.delete(seen.key);
+    return r && !r.task && r.word !== 'Deleting' ? [r] : [];
+  });
+  if (outdated.length) say(`Deselected ${namesOf(outdated)} after a change of state`);
+}
