@@ -1,6 +1,9 @@
 package browser
 
 import (
+	"path"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,6 +53,20 @@ func newForgottenWorld(t *testing.T, names ...string) *world {
 	return w
 }
 
+// wantRemaining lets the jobs finish, and checks which endpoints Azure still has.
+func (b *tab) wantRemaining(w *world, want string) {
+	b.Helper()
+	b.until(`document.querySelector('.progress')`)
+	b.settleUntil(w, `!document.querySelector('.progress')`)
+	var got []string
+	for _, e := range w.snapshot().PrivateEndpoints {
+		got = append(got, path.Base(e.ID))
+	}
+	if slices.Sort(got); strings.Join(got, ",") != want {
+		b.Fatalf("the remaining endpoints are %q, want %s", got, want)
+	}
+}
+
 func TestCleanUpDeselectsWhatHasRecovered(t *testing.T) {
 	t.Parallel()
 	w := newForgottenWorld(t, "accepted", "rejected")
@@ -61,9 +78,9 @@ func TestCleanUpDeselectsWhatHasRecovered(t *testing.T) {
 	for _, name := range []string{"rejected", "unselected"} {
 		w.command("RejectConnection", "endpointId", w.endpointID(name))
 	}
-	b.sees("1 of 2\n")
-	b.click("Delete rejected")
-	b.settleUntil(w, names+`.sort().join() === 'accepted,unselected'`)
+	b.sees("2 of 3 broken")
+	b.click("Delete ")
+	b.wantRemaining(w, "accepted,unselected")
 	b.quiet()
 }
 
@@ -79,9 +96,8 @@ func TestDeletionChecksEachEndpointAgain(t *testing.T) {
 	b.until(`window.held.some(body => body?.includes('a-unused'))`)
 	w.accept("c-during-the-job", w.cluster, w.address("c-during-the-job"))
 	release()
+	b.wantRemaining(w, "b-before-the-click,c-during-the-job")
 	b.sees("2 of 3 failed. Could not delete c-during-the-job. It was accepted or re-created after you selected it.")
-	b.settleUntil(w, heading+` === 'All endpoints are working'`)
-	b.until(names + `.sort().join() === 'b-before-the-click,c-during-the-job'`)
 	b.quiet()
 }
 

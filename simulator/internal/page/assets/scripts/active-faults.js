@@ -1,7 +1,7 @@
 // Active faults, whether they were injected in the web UI or by another client.
 import { html } from '../preact-htm.js';
 import { call, command } from './api.js';
-import { faultName, faultScope, outageOf } from './commands.js';
+import { failureName, faultName, faultScope, outageOf } from './commands.js';
 import { Do } from './components.js';
 import { link } from './routing.js';
 import { now, persons, store } from './store.js';
@@ -31,7 +31,7 @@ export function actives() {
   }
   for (const f of failures) {
     const acceptance = f.command === 'FailNextAcceptance';
-    add(f.id, acceptance ? 'The next acceptance will fail' : 'The next operation will fail', `Applies to ${acceptance ? clusterName(f.target) : nameOf(f.target)}`, () => call('DELETE', 'faults/' + encodeURIComponent(f.id)));
+    add(f.id, failureName(f.id), `Applies to ${acceptance ? clusterName(f.target) : nameOf(f.target)}`, () => call('DELETE', 'faults/' + encodeURIComponent(f.id)));
   }
   return list.sort((a, b) => Number(b.until > 0) - Number(a.until > 0));
 }

@@ -42,6 +42,9 @@ export function faultName(f) {
   return (f.later ? 'Fail the operation' : `Return error ${f.status}`) + (f.code ? ` (${f.code})` : '');
 }
 
+/** failureName returns the title of a pending failure, whose ID starts with what will fail. @param {string} id */
+export const failureName = (id) => `The next ${id.split('-')[0]} will fail`;
+
 /** faultScope describes the requests that a fault will still affect. @param {Fault} f */
 export function faultScope({ times, fired = 0, skip = 0, met = 0, cloud, method, path, operation }) {
   const calls = times < 0 ? 'every request' : times - fired === 1 ? 'the next request' : `the next ${times - fired} requests`;
@@ -91,7 +94,7 @@ const sentences = {
   DisconnectConnection: (a) => ['disconnected', nameOf(a.endpointId), forCluster(a.endpointId)],
   InjectFault: faultDeed,
   RemoveFault: (_, fault) => fault ? ['stopped a fault:', faultName(fault)] : ['stopped a fault', ''],
-  RemoveFailure: () => ['stopped a fault', ''],
+  RemoveFailure: (a) => ['stopped a fault:', failureName(a.id)],
   ClearFaults: () => ['removed all faults', ''],
   FailNextOperation: (a) => ['set the next operation on', nameOf(a.resourceId), 'to fail', 'Fault'],
   FailNextAcceptance: (a) => ['set the next acceptance on', clusterName(a.clusterId), 'to fail', 'Fault'],
