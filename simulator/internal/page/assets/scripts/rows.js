@@ -96,7 +96,7 @@ function rowOf(e, here, owner) {
   const task = store.tasks.get(key), state = stateOf(r, store.verdicts[key]), resourceGroup = e.id.split('/')[4];
   const [word, tone, why] = task ? stateDuring(task, state) : state;
   const text = [r.name, resourceGroup, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
-  return { ...r, word, tone, why, text, task };
+  return { ...r, word, tone, why, text, task, due: tone === 'bad' ? 0 : r.due }; // waiting does not make a broken endpoint ready
 }
 
 /**
