@@ -166,7 +166,8 @@ func TestIdleConnectionsOfAllClusters(t *testing.T) {
 	w.sim.Advance(5 * time.Minute)
 	b := open(t, w.page("#/faults"))
 	b.until(`document.querySelector('section[aria-label="All clusters"]').innerText.includes('Drop idle connections')`)
+	shown := b.recordMessages()
 	b.click("Drop idle connections")
-	b.sees("Dropped 2 connections")
+	shown("Dropped 2 connections")
 	b.quiet()
 }

@@ -26,3 +26,16 @@ func (b *tab) hold(condition string) (release func()) {
 		b.eval(`release()`, nil)
 	}
 }
+
+// recordMessages returns a function that waits until the bottom bar has shown a message. A message
+// fades after a few seconds, so a slow machine could miss it on the page.
+func (b *tab) recordMessages() (shown func(text string)) {
+	b.Helper()
+	b.eval(`window.messages = new Set();
+		void new MutationObserver(() => messages.add(document.querySelector('.message')?.textContent))
+			.observe(document.body, {subtree: true, childList: true, characterData: true})`, nil)
+	return func(text string) {
+		b.Helper()
+		b.until(`messages.has(` + quoted(text) + `)`)
+	}
+}

@@ -26,11 +26,12 @@ func TestWizardActsOnceWhileReadsAreSlow(t *testing.T) {
 	w := newWorld(t, nil)
 	b := open(t, w.page("#/new/"+w.cluster.NodeGroupID))
 	b.fill("#name", "pe")
+	shown := b.recordMessages()
 	twice := func(label, message string) {
 		b.until(`document.querySelector('` + button + `:enabled').innerText === ` + quoted(label))
 		release := b.hold(stateReads)
 		b.click(label)
-		b.sees(message)
+		shown(message)
 		b.clickAgain(button, 1)
 		b.eval(`document.querySelector('.steps .now input').focus()`, nil)
 		b.run(chromedp.KeyEvent(kb.Enter))
