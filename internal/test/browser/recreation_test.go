@@ -79,6 +79,7 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 		b.sees(`"team": "orders"`)
 
 		w.post("commands/LimitPrivateEndpoints", `{"most":0}`)
+		release := b.hold(stateReads) // the list misses the endpoint that the second attempt leaves
 		for _, attempt := range []struct{ fault, cause string }{
 			{`{"method":"PUT","status":409}`, "Azure returned an error: Conflict"},
 			{`{"method":"PUT","later":true}`, "Azure failed to create the private endpoint."},
@@ -88,6 +89,7 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 			b.click("Retry")
 			b.settleUntil(w, `document.querySelector('.panel .cause').innerText.startsWith(`+quoted(attempt.cause)+`)`)
 		}
+		release()
 		b.click("Retry")
 		b.settleUntil(w, isReady+` && !`+warnsBeforeClosing)
 		wantSettings()

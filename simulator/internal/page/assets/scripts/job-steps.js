@@ -17,14 +17,14 @@ import { find, nameOf, obstacleOf } from './rows.js';
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
 const mayWork = (status) => status === 'Pending' || status === 'Approved';
 
-/** planJob sets a job's steps from the current state of its endpoint. @param {Job} job */
-export async function planJob(job) {
-  const r = find(job.id);
+/** planJob sets a job's steps from the current state of its endpoint. @param {Job} job @param {Snapshot} now */
+export async function planJob(job, now) {
+  const r = find(job.id), current = endpointIn(job, now); // the row can be older than an earlier attempt
   if (!r) throw new Refusal('The endpoint no longer exists.');
-  if (r.provisioning && r.target.toLowerCase() !== job.target.toLowerCase()) throw new Refusal('Another endpoint now has its name.');
+  if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw new Refusal('Another endpoint now has its name.');
   if (job.action !== 'delete' && obstacleOf(r)) throw new Refusal(obstacleOf(r));
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
-  const isNew = job.retried && r.provisioning !== 'Deleting' && mayWork(r.connection); // an earlier attempt got this far
+  const isNew = job.retried && current?.provisioningState !== 'Deleting' && mayWork(current?.connectionStatus); // an earlier attempt got this far
   const steps = isNew ? [] : job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
   if (job.action === 're-create') {
     steps.push('CreateEndpoint', 'WaitForCreation', 'CreateZoneGroups');

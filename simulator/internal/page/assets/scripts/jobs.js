@@ -101,7 +101,7 @@ function interruptJobs() {
 /** stepJob plans a job if necessary, and takes its next steps. @param {Job} job @param {import('./store.js').Snapshot} now */
 async function stepJob(job, now) {
   if (job.steps[0] === 'Plan') {
-    await planJob(job);
+    await planJob(job, now);
     if (!jobs().includes(job)) return;
     if (job.definition) saveJobs(jobs()); // a reload during the deletion must find the definition
   }
