@@ -1,12 +1,14 @@
 package browser
 
 import (
+	"encoding/binary"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf16"
 
 	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
@@ -97,6 +99,7 @@ func TestWorldIsKept(t *testing.T) {
 	b.run(chromedp.SetUploadFiles("input[type=file]", []string{other}, chromedp.ByQuery))
 	b.click("Replace state")
 	b.sees("Could not load notes.txt. Invalid state file")
+	saveAsUTF16(t, saved) // the server decodes the file, as for -state
 	b.run(chromedp.SetUploadFiles("input[type=file]", []string{saved}, chromedp.ByQuery))
 	b.verdict("Load privatelinksim.json?")
 	if n := len((&world{T: t, base: base}).snapshot().PrivateEndpoints); n != 0 {
@@ -159,4 +162,19 @@ func TestClientSetupWithTLS(t *testing.T) {
 		b.wantNoComment(copied)
 	}
 	b.quiet()
+}
+
+func saveAsUTF16(t *testing.T, path string) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var data []byte
+	for _, unit := range utf16.Encode([]rune("\ufeff" + string(text))) {
+		data = binary.LittleEndian.AppendUint16(data, unit)
+	}
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		t.Fatal(err)
+	}
 }
