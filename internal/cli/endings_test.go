@@ -79,7 +79,8 @@ func (s *script) wantTrueTimeouts(t *testing.T, line, failing string, healthy en
 	for _, hanging := range withoutHang.routes[slices.Index(withoutHang.routes, failing)+1:] {
 		got := s.runWith(line, trouble{failing: failing, hanging: hanging})
 		unchanged := got.sameResult(healthy) || got.sameResult(withoutHang)
-		hidesTimeout := got.timedOut && got.code != exit.TimedOut && !unchanged
+		admitsDoubt := strings.Contains(got.out, `"disconnected": false`) // a repeated deletion still succeeds
+		hidesTimeout := got.timedOut && got.code != exit.TimedOut && !unchanged && !admitsDoubt
 		invalidJSON := got.out != "" && !json.Valid([]byte(got.out))
 		if hidesTimeout || invalidJSON {
 			t.Errorf("%q fails and %q hangs: got exit code %d with\n%s%s", failing, hanging, got.code, got.log, got.out)

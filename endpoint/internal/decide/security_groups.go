@@ -6,7 +6,7 @@ import (
 )
 
 // stopsOutsideGroups reports whether a connecting call must fail because of [Situation.MissingGroups]. The call
-// does not register such an endpoint. It still updates the tags of a connected one, which a handover needs.
+// does not register such an endpoint. It still updates the tags of a connected one.
 func (s Situation) stopsOutsideGroups() bool {
 	if s.MissingGroups == "" {
 		return false

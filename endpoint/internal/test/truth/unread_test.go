@@ -124,3 +124,18 @@ func TestDeniedRemovalDoesNotShowAMissingEndpoint(t *testing.T) {
 		}
 	})
 }
+
+func TestExportOmitsAnEndpointThatOnlyLooksPending(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		w.Connect(t)
+		w.Recreate(t)
+		if got, err := w.Client.Get(t.Context(), w.Spec, nil); got.State != endpoint.StatePending {
+			t.Fatalf("got %s and %v, want the state Pending", got.State, err)
+		}
+		if file, err := fleetfile.Export(t.Context(), w.Client, nil); err != nil || len(file.Endpoints) != 0 {
+			t.Errorf("got %+v and %v, want an empty file", file, err)
+		}
+	})
+}
