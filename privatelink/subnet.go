@@ -7,6 +7,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
 )
 
 // Subnet is a snapshot of the properties of a subnet that decide whether a private endpoint
@@ -45,30 +46,69 @@ func (c *Client) GetSubnet(ctx context.Context, id SubnetID, options *GetSubnetO
 	if err := id.Validate(); err != nil {
 		return Subnet{}, err
 	}
-	clients, err := clientsOf(c, id.SubscriptionID)
+	subnets, err := c.sharedSubnets(ctx, id)
 	if err != nil {
 		return Subnet{}, newError(op, id.String(), err)
 	}
-	resp, err := clients.networks.Get(wantObject(ctx), id.ResourceGroupName, id.VirtualNetworkName, nil)
-	if err != nil {
-		return Subnet{}, newError(op, id.String(), err)
-	}
-	err = compare(id.network(), resp.ID)
-	if err == nil && resp.Properties == nil {
-		err = &senselessReplyError{found: "the response does not contain the virtual network's properties", err: failure.ErrNotShown}
-	}
-	if err != nil {
-		return Subnet{}, newError(op, id.String(), err)
-	}
-	for _, model := range resp.Properties.Subnets {
-		if model != nil && strings.EqualFold(deref(model.Name), id.Name) {
-			return newSubnet(id, resp.VirtualNetwork, *model), nil
-		}
+	if subnet, ok := subnets[strings.ToLower(id.Name)]; ok {
+		return subnet, nil
 	}
 	return Subnet{}, &Error{
 		Op: op, Origin: failure.OriginAzure, Resource: id.String(), Found: "the subnet does not exist in the virtual network",
 		Remedy: "check the subnet name, or create the subnet" + failure.MayBeNew, Err: ErrNotFound,
 	}
+}
+
+// networkKey is the cache key of a virtual network's subnets: its resource ID in lower case.
+type networkKey string
+
+// sharedSubnets is [Client.readSubnets] through the call's cache, so that a fleet with many subnets reads their
+// network once. Another operation's read counts only if it shows the subnet, which may be new.
+func (c *Client) sharedSubnets(ctx context.Context, id SubnetID) (map[string]Subnet, error) {
+	if cache := pipeline.CallOf(ctx).Cache; cache != nil {
+		var own bool
+		value, err := cache(networkKey(strings.ToLower(id.network())), func() (any, error) {
+			own = true
+			return c.readSubnets(ctx, id)
+		})
+		subnets, _ := value.(map[string]Subnet)
+		if _, shown := subnets[strings.ToLower(id.Name)]; shown || own {
+			return subnets, err
+		}
+	}
+	return c.readSubnets(ctx, id)
+}
+
+// readSubnets returns all subnets of a subnet's virtual network, by name in lower case.
+func (c *Client) readSubnets(ctx context.Context, id SubnetID) (map[string]Subnet, error) {
+	clients, err := clientsOf(c, id.SubscriptionID)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := clients.networks.Get(wantObject(ctx), id.ResourceGroupName, id.VirtualNetworkName, nil)
+	if err != nil {
+		return nil, err
+	}
+	if err := compare(id.network(), resp.ID); err != nil {
+		return nil, err
+	}
+	if resp.Properties == nil {
+		return nil, &senselessReplyError{found: "the response does not contain the virtual network's properties", err: failure.ErrNotShown}
+	}
+	common := Subnet{ID: id, Location: deref(resp.Location), VirtualNetworkPolicies: string(deref(resp.Properties.PrivateEndpointVNetPolicies))}
+	if normal, err := NormalizeLocation(common.Location); err == nil {
+		common.Location = normal
+	}
+	for _, model := range resp.Properties.Subnets {
+		common.VirtualNetworkEndpoints += len(deref(deref(model).Properties).PrivateEndpoints)
+	}
+	subnets := map[string]Subnet{}
+	for _, model := range resp.Properties.Subnets {
+		if model != nil {
+			subnets[strings.ToLower(deref(model.Name))] = newSubnet(common, *model)
+		}
+	}
+	return subnets, nil
 }
 
 // GetIPAddressAvailabilityOptions are the optional settings of [Client.GetIPAddressAvailability].
@@ -97,16 +137,13 @@ func (c *Client) GetIPAddressAvailability(ctx context.Context, id SubnetID, addr
 	return *resp.Available, nil
 }
 
-func newSubnet(id SubnetID, network armnetwork.VirtualNetwork, model armnetwork.Subnet) Subnet {
-	subnet := Subnet{ID: id, Location: deref(network.Location), VirtualNetworkPolicies: string(deref(network.Properties.PrivateEndpointVNetPolicies))}
-	for _, each := range network.Properties.Subnets {
-		subnet.VirtualNetworkEndpoints += len(deref(deref(each).Properties).PrivateEndpoints)
-	}
+// newSubnet adds a subnet's own properties to those that it has in common with the others of its network.
+func newSubnet(common Subnet, model armnetwork.Subnet) Subnet {
+	subnet := common
 	if parsed, err := ParseSubnetID(deref(model.ID)); err == nil {
 		subnet.ID = parsed
-	}
-	if normal, err := NormalizeLocation(subnet.Location); err == nil {
-		subnet.Location = normal
+	} else if name := deref(model.Name); !strings.EqualFold(name, subnet.ID.Name) {
+		subnet.ID.Name = name
 	}
 	properties := deref(model.Properties)
 	subnet.NetworkPolicies = string(deref(properties.PrivateEndpointNetworkPolicies))

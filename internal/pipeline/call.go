@@ -36,6 +36,9 @@ type Call struct {
 	ExpectsMissing bool
 	// Expects selects more responses that are not errors in a trace.
 	Expects func(*http.Response) bool
+	// Cache lets operations share a read that returns more than each of them needs. It returns the value that is
+	// stored for key, or else calls read.
+	Cache func(key any, read func() (any, error)) (any, error)
 
 	// Response receives Azure's last response. azcore's own capture is left to the user.
 	Response **http.Response
@@ -70,6 +73,9 @@ func With(ctx context.Context, part Call) context.Context {
 	}
 	if outer := c.Expects; part.Expects != nil {
 		c.Expects = func(resp *http.Response) bool { return part.Expects(resp) || outer != nil && outer(resp) }
+	}
+	if part.Cache != nil {
+		c.Cache = part.Cache
 	}
 	c.YieldPauses = c.YieldPauses || part.YieldPauses && !c.Once
 	c.Once = c.Once || part.Once
