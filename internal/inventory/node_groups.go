@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,6 +28,9 @@ func (o *Organization) NodeGroups(ctx context.Context, clusterID string) ([]tidb
 	return groups, err
 }
 
+// remedyWithoutName applies to a cluster whose node groups can no longer be read.
+const remedyWithoutName = "specify the node group's ID instead of its name, or omit the node group"
+
 // FindNodeGroup returns the ID of a cluster's node group. It returns an ID or "" as it is, without a request,
 // because the node group may have been deleted. The error for an unknown or ambiguous name lists the
 // choices, and matches [failure.ErrInvalidArgument].
@@ -35,6 +39,9 @@ func (o *Organization) FindNodeGroup(ctx context.Context, clusterID, idOrName st
 		return idOrName, nil
 	}
 	groups, err := o.NodeGroups(ctx, clusterID)
+	if missing := (*failure.Error)(nil); errors.Is(err, failure.ErrNotFound) && errors.As(err, &missing) {
+		missing.Remedy += ". If the cluster was deleted, " + remedyWithoutName
+	}
 	if err != nil {
 		return "", err
 	}
@@ -43,7 +50,9 @@ func (o *Organization) FindNodeGroup(ctx context.Context, clusterID, idOrName st
 		return matches[0].TidbNodeGroupID, nil
 	}
 	remedy := "use one of its node groups: " + NodeGroupLabels(groups)
-	if len(matches) > 1 {
+	if len(groups) == 0 {
+		remedy = remedyWithoutName
+	} else if len(matches) > 1 {
 		count, remedy = "more than one node group", "use one of their IDs: "+NodeGroupLabels(matches)
 	}
 	return "", &failure.Error{

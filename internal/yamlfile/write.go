@@ -3,7 +3,9 @@ package yamlfile
 import (
 	"bytes"
 	"encoding/json"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -23,7 +25,23 @@ func FromJSON(text []byte) (string, error) {
 	if err := encoder.Encode(node); err != nil {
 		return "", err
 	}
-	return b.String(), encoder.Close()
+	return escapeUnprintable(b.String()), encoder.Close()
+}
+
+// unprintable reports whether a terminal may act on a character, such as a bidirectional control.
+func unprintable(r rune) bool { return !unicode.IsPrint(r) && r != '\n' && r != '\t' }
+
+// escapeUnprintable escapes the characters that the encoder has not. yamlScalar puts them in double quotes.
+func escapeUnprintable(encoded string) string {
+	var b strings.Builder
+	for _, r := range encoded {
+		if unprintable(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }
 
 // yamlNode reads the next value.
@@ -66,7 +84,9 @@ func yamlScalar(value any) (*yaml.Node, error) {
 	}
 	// The encoder takes << for the key of a merge, and cannot read its own block of lines if the
 	// first begins with a tab.
-	if text, _ := value.(string); text == "<<" || strings.HasPrefix(text, "\t") && strings.Contains(text, "\n") {
+	text, _ := value.(string)
+	misread := text == "<<" || strings.HasPrefix(text, "\t") && strings.Contains(text, "\n")
+	if misread || strings.ContainsFunc(text, unprintable) {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text, Style: yaml.DoubleQuotedStyle}, nil
 	}
 	node := &yaml.Node{}

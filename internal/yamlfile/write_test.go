@@ -73,3 +73,10 @@ func asJSON(t *testing.T, value any) (same any) {
 	}
 	return same
 }
+
+func TestYAMLEscapesUnprintableCharacters(t *testing.T) {
+	got, err := FromJSON([]byte(`{"k\u202e": "é\u202e\n\u009b\u007f\u200b"}`))
+	if want := `"k\u202e": "é\u202e\n\x9B\x7F\u200b"` + "\n"; got != want || err != nil {
+		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+}

@@ -2,13 +2,14 @@ package fleetcmd
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // inNodeGroup returns the endpoints of a node group, or all endpoints if idOrName is "". A name selects
@@ -18,7 +19,7 @@ func inNodeGroup(ctx context.Context, s *session.Session, listed []endpoint.List
 		return listed, nil
 	}
 	selected := map[string]string{} // the node group's ID, or "", by cluster
-	var choices []tidbcloud.NodeGroup
+	var choices []string            // the node groups of each cluster that lacks the name
 	for _, l := range listed {
 		cluster := l.Service.NodeGroup.Cluster
 		if _, done := selected[cluster]; done {
@@ -29,7 +30,8 @@ func inNodeGroup(ctx context.Context, s *session.Session, listed []endpoint.List
 			if err != nil {
 				return nil, err
 			}
-			if choices = append(choices, groups...); len(inventory.NodeGroupsCalled(groups, idOrName)) == 0 {
+			if len(inventory.NodeGroupsCalled(groups, idOrName)) == 0 {
+				choices = append(choices, fmt.Sprintf("cluster %s has %s", s.ClusterLabel(ctx, cluster), inventory.NodeGroupLabels(groups)))
 				selected[cluster] = ""
 				continue
 			}
@@ -39,8 +41,8 @@ func inNodeGroup(ctx context.Context, s *session.Session, listed []endpoint.List
 			return nil, err
 		}
 	}
-	if len(choices) > 0 && len(inventory.NodeGroupsCalled(choices, idOrName)) == 0 {
-		return nil, problem.Usagef("no cluster with endpoints to export has a node group named %q; use one of their node groups: %s", idOrName, inventory.NodeGroupLabels(choices))
+	if len(choices) == len(selected) {
+		return nil, problem.Usagef("no cluster with endpoints to export has a node group named %q; use one of their node groups: %s", idOrName, strings.Join(choices, "; "))
 	}
 	return slices.DeleteFunc(listed, func(l endpoint.Listed) bool {
 		return l.Service.NodeGroup.ID != selected[l.Service.NodeGroup.Cluster]

@@ -12,5 +12,5 @@ func JSONLine(value any) string {
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(value)
-	return b.String()
+	return escapeUnprintable(b.String())
 }
