@@ -158,6 +158,73 @@ func TestRehearsal(t *testing.T) {
 	}
 }
 
+// shopWith returns a real fleet file with the given entries and other top-level fields.
+func shopWith(entries, fields string) string {
+	return "name: shop\ndefaults: {subscription: $ONE, resourceGroup: shop, subnet: app/web}\nendpoints: [" + entries + "]\n" + fields
+}
+
+func TestRehearsalShowsTheDeletionInARespelledCluster(t *testing.T) {
+	t.Parallel()
+	const a, b, c = "{endpoint: a, cluster: prod}", ", {endpoint: b, cluster: old}", `, {endpoint: c, cluster: "1003"}`
+	const oldID, newName = "cluster old has the ID 1002", "cluster 1003 is named tokyo"
+	for name, test := range map[string]struct {
+		base, changed, plan string
+		assumed             []string
+	}{
+		"listed by ID":    {shopWith(a+b, ""), shopWith(a, `clusters: ["1002"]`), "1 to delete", []string{oldID}},
+		"listed by name":  {shopWith(a+c, ""), shopWith(a, "clusters: [tokyo]"), "1 to delete", []string{newName}},
+		"two clusters":    {shopWith(a+b+c, ""), shopWith(a, `clusters: [tokyo, "1002"]`), "2 to delete", []string{newName, oldID}},
+		"already listed":  {shopWith(a+b, `clusters: ["1002"]`), shopWith(a, `clusters: ["1002"]`), "1 to delete", []string{oldID}},
+		"renamed entry":   {shopWith(a+b, ""), shopWith(a+`, {endpoint: b2, cluster: "1002"}`, ""), "1 to delete", []string{oldID}},
+		"same form":       {shopWith(a+b, ""), shopWith(a, `clusters: [old, "1002"]`), "1 to delete", []string{"cluster 1002 exists"}},
+		"another cluster": {shopWith(a+b, ""), shopWith(a, "clusters: [older]"), "0 to delete", []string{"cluster older exists"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			state := newState(t)
+			rehearse(t, state, test.base)
+			rehearse(t, state, test.changed, "--prune", "--max-deletions=2", "--dry-run").expect(t, exit.Pending, test.plan, test.assumed...)
+			rehearse(t, state, test.changed, "--prune", "--max-deletions=2", "--yes").expect(t, exit.Pending, "Active", test.assumed...)
+			rehearse(t, state, test.changed, "--prune", "--max-deletions=2", "--dry-run").expect(t, exit.Done, "0 to create, 0 to update, 0 to delete")
+		})
+	}
+}
+
+func TestRehearsalKeepsAStatedNameThatItHadMadeUp(t *testing.T) {
+	t.Parallel()
+	state := newState(t)
+	rehearse(t, state, shopWith("{endpoint: a, cluster: prod, nodeGroup: DefaultGroup}", ""))
+	rehearse(t, state, shopWith("{endpoint: a, cluster: prod, nodeGroup: batch}", ""), "--prune", "--dry-run").
+		expect(t, exit.Failed, `("a")`, "cluster prod has node group batch")
+}
+
+func TestRehearsalNeitherOffersNorAcceptsAMadeUpAddress(t *testing.T) {
+	t.Parallel()
+	state := newState(t)
+	with := func(entry string) rehearsed { return rehearse(t, state, shopWith("{endpoint: a}, {"+entry+"}", "")) }
+	with("endpoint: b")
+	with("endpoint: c, ip: 10.0.0.1").expect(t, exit.Failed, "specify a free IP address in the subnet")
+	with("endpoint: c, ip: 10.0.2.20").expect(t, exit.Pending, "Active",
+		"subnet $SHOP/virtualNetworks/app/subnets/web contains 10.0.2.16/29, the smallest range in which 10.0.2.20 is usable")
+	with("endpoint: d, ip: 10.0.0.1").expect(t, exit.Failed, "specify a free IP address in 10.0.2.16/29")
+	for _, entry := range []string{"endpoint: d, ip: 240.0.0.9", "endpoint: b, ip: 240.0.0.5"} {
+		with(entry).expect(t, exit.Usage, "is in a range that the simulator makes up")
+	}
+}
+
+func TestRehearsalHintsAtTheSubscription(t *testing.T) {
+	t.Parallel()
+	for entry, want := range map[string]bool{
+		`cluster: "1001"`: true, "cluster: japan": true, "resourceGroup: shop, subnet: app/web": true,
+		"ip: 10.0.0.1": false, "subnet: $SHOP/virtualNetworks/app/subnets/web, ip: 10.0.0.1": false,
+	} {
+		r := invoke(t, nil, realIDs.Replace("endpoints: [{endpoint: a, "+entry+"}]"), "fleet", "-f", "-", "--simulator", "--dry-run")
+		if strings.Contains(r.log, `to rehearse a real fleet file, set "subscription"`) != want {
+			t.Errorf("%s: want a hint: %t, got %+v", entry, want, r)
+		}
+	}
+}
+
 func TestRehearsalPinsAnAddressOnce(t *testing.T) {
 	t.Parallel()
 	state := newState(t)

@@ -11,14 +11,7 @@ import (
 // regionAssumptions reports each entry that links a cluster and a virtual network which both have endpoints, but
 // are not known to share a region. A fleet file has no regions, so only existing endpoints can show that.
 func regionAssumptions(state simulator.Snapshot, entries []endpoint.Spec) (made []Assumption) {
-	clusterOf := map[string]string{} // the ID by ID, name and endpoint service, in lower case
-	for _, c := range state.Clusters {
-		clusterOf[c.ID], clusterOf[strings.ToLower(c.DisplayName)] = c.ID, c.ID
-		for _, g := range c.NodeGroups {
-			clusterOf[strings.ToLower(g.ServiceID)] = c.ID
-		}
-	}
-	r := regions{}
+	clusterOf, r := clusterIDs(state), regions{}
 	for _, e := range state.PrivateEndpoints {
 		if cluster := clusterOf[strings.ToLower(e.Target)]; cluster != "" {
 			r.add(cluster, networkOf(e.SubnetID))

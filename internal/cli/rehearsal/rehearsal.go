@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -55,44 +57,78 @@ func Allow(sim *simulator.Simulator) error {
 	return err
 }
 
-// Assume adds what the entries refer to and the file's other node groups, and returns the new assumptions.
-// Clusters and node groups can be IDs or names. An entry without a cluster is skipped. Assume reports false
-// if the simulator does not [Allow] assumptions.
-func Assume(sim *simulator.Simulator, entries []endpoint.Spec, others []endpoint.NodeGroupID) (_ []Assumption, allowed bool) {
-	// An empty fact changes nothing. Its status shows whether the state allows assumptions.
-	var rejected *simulator.CommandError
-	if _, err := (fact{}).apply(sim); errors.As(err, &rejected) && rejected.Status == http.StatusConflict {
-		return nil, false
-	}
+// File is what a fleet file refers to. Clusters and node groups can be IDs or names.
+type File struct {
+	// Entries has a spec for each entry. An entry without a cluster is skipped.
+	Entries []endpoint.Spec
+	// Others are the clusters and node groups that the file specifies outside its entries.
+	Others []endpoint.NodeGroupID
+	// Deletes means that the run looks for endpoints to delete.
+	Deletes bool
+}
+
+// Assume adds what a file refers to, and returns the new assumptions. It reports false if the simulator does
+// not [Allow] assumptions.
+func Assume(sim *simulator.Simulator, f File) (_ []Assumption, allowed bool) {
 	r := &run{sim: sim, tried: map[fact]bool{}}
-	r.identify(entries) // first, because the next step would add a second cluster for a new spelling
-	for i, spec := range entries {
+	r.identify(f.Entries) // first, because adding a new spelling would create a second cluster
+	if f.Deletes {
+		r.identifyUnused(f)
+	}
+	for i, spec := range f.Entries {
 		if spec.NodeGroup.Cluster != "" {
 			r.add(i, spec)
 		}
 	}
-	for _, group := range others {
+	for _, group := range f.Others {
 		r.addNodeGroup(NoEntry, group)
 	}
-	return append(r.made, regionAssumptions(sim.Snapshot(), entries)...), true
+	if r.denied {
+		return nil, false
+	}
+	return append(r.made, regionAssumptions(sim.Snapshot(), f.Entries)...), true
+}
+
+// Lacks reports whether the simulator lacks the cluster or the subnet of an entry.
+func Lacks(sim *simulator.Simulator, entries []endpoint.Spec) bool {
+	state, subnets := sim.Snapshot(), map[string]bool{}
+	for _, id := range state.SubnetIDs {
+		subnets[strings.ToLower(id)] = true
+	}
+	clusters := clusterIDs(state)
+	return slices.ContainsFunc(entries, func(spec endpoint.Spec) bool {
+		return clusters[strings.ToLower(spec.NodeGroup.Cluster)] == "" || !subnets[strings.ToLower(spec.SubnetID.String())]
+	})
+}
+
+// MadeUp reports whether an IP address is in the range from which the simulator assigns dynamic addresses in
+// assumed subnets.
+func MadeUp(address string) bool {
+	ip, _ := netip.ParseAddr(address) // no range contains an invalid address
+	return netip.MustParsePrefix("240.0.0.0/8").Contains(ip)
 }
 
 // run is one call of Assume.
 type run struct {
-	sim   *simulator.Simulator
-	tried map[fact]bool
-	made  []Assumption
+	sim    *simulator.Simulator
+	tried  map[fact]bool
+	made   []Assumption
+	denied bool // the state does not allow assumptions
 }
 
-// assume ignores a fact that the simulator rejects. Such a fact is already true, or the fleet run reports it.
-func (r *run) assume(entry int, f fact) {
-	if r.tried[f] {
-		return
+// assume reports whether a fact is new. A fact that the simulator rejects is already true, or the fleet run reports it.
+func (r *run) assume(entry int, f fact) bool {
+	if r.denied || r.tried[f] {
+		return false
 	}
 	r.tried[f] = true
-	if text, _ := f.apply(r.sim); text != "" {
+	text, err := f.apply(r.sim)
+	var rejected *simulator.CommandError
+	r.denied = errors.As(err, &rejected) && rejected.Status == http.StatusConflict
+	if text != "" {
 		r.made = append(r.made, Assumption{entry, text})
 	}
+	return err == nil
 }
 
 // add assumes what one entry refers to.
@@ -121,48 +157,4 @@ func (r *run) addScopes(entry int, resourceID string) {
 		r.assume(entry, fact{Kind: "resource", ResourceID: strings.Join(segments[:subscription], "/")})
 		r.assume(entry, fact{Kind: "resource", ResourceID: strings.Join(segments[:resourceGroup], "/")})
 	}
-}
-
-// identify handles a file that now specifies a cluster or a node group in another way, such as by ID instead of
-// by name. That is likely only if all of its endpoints agree. Otherwise the file moves an endpoint, which fails.
-func (r *run) identify(entries []endpoint.Spec) {
-	current := map[string]endpoint.NodeGroupID{}
-	for _, c := range r.sim.Snapshot().Connections {
-		current[strings.ToLower(c.EndpointID)] = endpoint.NodeGroupID{Cluster: c.ClusterID, ID: c.NodeGroupID}
-	}
-	var existing []int
-	clusters, groups := spellings[string]{}, spellings[endpoint.NodeGroupID]{}
-	for i, spec := range entries {
-		if at, ok := current[strings.ToLower(spec.EndpointID.String())]; ok {
-			existing = append(existing, i)
-			clusters.add(at.Cluster, spec.NodeGroup.Cluster)
-			groups.add(at, spec.NodeGroup.ID)
-		}
-	}
-	for _, i := range existing {
-		id, group := entries[i].EndpointID.String(), entries[i].NodeGroup
-		at := current[strings.ToLower(id)]
-		if clusters.takeOnly(at.Cluster) {
-			r.assume(i, fact{Kind: "sameCluster", EndpointID: id, Cluster: group.Cluster})
-		}
-		if groups.takeOnly(at) {
-			r.assume(i, fact{Kind: "sameNodeGroup", EndpointID: id, Cluster: group.Cluster, NodeGroup: group.ID})
-		}
-	}
-}
-
-// spellings contains the ways in which the entries specify each cluster or node group.
-type spellings[K comparable] map[K]map[string]bool
-
-func (s spellings[K]) add(key K, text string) {
-	if s[key] == nil {
-		s[key] = map[string]bool{}
-	}
-	s[key][strings.ToLower(text)] = true
-}
-
-// takeOnly removes a key, and reports whether it had exactly one spelling.
-func (s spellings[K]) takeOnly(key K) bool {
-	defer delete(s, key)
-	return len(s[key]) == 1
 }

@@ -37,7 +37,7 @@ endpoints: [{name: orders, privateIpAddress: 10.0.0.9}, {name: etl, nodeGroup: b
 	exported := "name: shop\n" + string(out)
 	edited := func(pairs ...string) string { return strings.NewReplacer(pairs...).Replace(exported) }
 
-	const noBase = "The base file is missing or fails"
+	const badBase = "The base file fails"
 	for name, test := range map[string]struct {
 		base, changed string
 		passes        bool
@@ -46,9 +46,9 @@ endpoints: [{name: orders, privateIpAddress: 10.0.0.9}, {name: etl, nodeGroup: b
 		"no change": {exported, exported, true, []string{"0 to create, 0 to update, 0 to delete, 3 unchanged"}},
 		"new subnet": {exported, edited("tokyo", "osaka", "jp/default", "pj/default"), true,
 			[]string{"1 to create, 0 to update, 1 to delete, 2 unchanged", "the simulator assumes that subnet ", "/pj/subnets/default exists"}},
-		"missing base":   {"", exported, true, []string{noBase, "3 to create"}},
-		"invalid base":   {exported + "colour: red\n", exported, true, []string{noBase, "3 to create"}},
-		"failing base":   {edited("10.0.0.9", "0.0.0.1"), exported, true, []string{noBase, "0 to delete"}},
+		"missing base":   {"", exported, true, []string{"3 to create", "origin/main"}},
+		"invalid base":   {exported + "colour: red\n", exported, true, []string{badBase, "3 to create"}},
+		"failing base":   {edited("10.0.0.9", "0.0.0.1"), exported, true, []string{badBase, "0 to delete"}},
 		"two deletions":  {exported, edited("etl", "etl2", "tokyo", "tokyo2"), false, []string{"--max-deletions"}},
 		"address in use": {exported, edited("orders", "orders2"), false, []string{"PrivateIPAddressIsAllocated"}},
 	} {
@@ -70,7 +70,7 @@ endpoints: [{name: orders, privateIpAddress: 10.0.0.9}, {name: etl, nodeGroup: b
 			}
 			write(test.changed)
 			out, err := s.shell(t.Context(), "set -e\n"+job).CombinedOutput()
-			if passed := err == nil; passed != test.passes || strings.Contains(string(out), noBase) != (test.want[0] == noBase) {
+			if passed := err == nil; passed != test.passes || strings.Contains(string(out), badBase) != (test.want[0] == badBase) {
 				t.Errorf("the job ended with %v:\n%s", err, out)
 			}
 			for _, want := range test.want {
