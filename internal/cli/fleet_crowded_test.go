@@ -37,16 +37,12 @@ func TestCrowdedFleetFigures(t *testing.T) {
 			s, file := fleetInGroups(t, test.endpoints, test.groups)
 			// Each command lists the private endpoints this many times more than status does.
 			for line, lists := range map[string]int64{"status -A": 0, "export -A": 0, "audit": 1, "fleet -f - --prune --dry-run": 2} {
-				code := exit.Done
-				if line == "audit" && test.endpoints > test.groups {
-					code = exit.Pending // endpoints in one subnet are duplicates
-				}
 				measure := func(unrelated int) (requests, bytes int64) {
 					time.Sleep(time.Hour) // the rate limits recover
 					azure := &crowd.Transport{Inner: s.sim, Type: "networkInterfaces", Group: test.crowded, Size: unrelated}
 					s.front = azure.Do
 					start := time.Now()
-					if r := s.command(step{words: strings.Fields(line), input: file}); r.code != code || strings.Contains(r.log, "Warning") {
+					if r := s.command(step{words: strings.Fields(line), input: file}); r.code != exit.Done || strings.Contains(r.log, "Warning") {
 						t.Errorf("%s: exit code %d\n%.2000s", line, r.code, r.log)
 					}
 					t.Logf("%d endpoints in %d groups, %d interfaces, %s: %d requests, %.1f MB, %v", test.endpoints, test.groups, unrelated, line,
