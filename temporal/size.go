@@ -20,8 +20,8 @@ const (
 	// stateSize is the allowance for a member's state in the compressed fleet, in bytes. An idle
 	// member needs about 65 (measured), and a member with an error needs more.
 	stateSize = 110
-	// repairSize is the allowance for each other member, in case all endpoints break at once. A member whose replacement
-	// waits needs about 16 bytes (measured), and the rest is for the replacements in progress.
+	// repairSize is the allowance for each other member that may be replaced, in case all break at once. A member whose
+	// replacement waits needs about 16 bytes (measured), and the rest is for the replacements in progress.
 	repairSize = 45
 	// maxGrowth is how much one step may add to the compressed fleet for replacements, in bytes. It comes out of spare,
 	// because the calls that arrive during a step are validated against the fleet before that step.
@@ -43,20 +43,10 @@ func checkArgument[T any](op, what string, all []T) error {
 // checkSize returns an error if the specs would make the input of the next step too large. That
 // input contains the fleet and all pending changes. The fleet argument has those changes applied.
 func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
-	known, reserved := map[string]bool{}, 0
-	for _, m := range fleet.Members() {
-		known[key(m.Spec.EndpointID)] = true
-		if m.Looked.IsZero() {
-			reserved += stateSize
-		} else {
-			reserved += repairSize
-		}
-	}
-	for _, spec := range specs {
-		if id := key(spec.EndpointID); !known[id] {
-			known[id] = true
-			reserved += stateSize
-		}
+	known := allowances(fleet, specs)
+	reserved := 0
+	for _, size := range known {
+		reserved += size
 	}
 	if len(known) > maxMembers {
 		return tooLarge("set specs", fmt.Sprintf("the fleet would have %d endpoints", len(known)),
@@ -71,6 +61,28 @@ func (e *entity) checkSize(fleet *endpoint.Fleet, specs []endpoint.Spec) error {
 		remedy += fmt.Sprintf("; the specs may also fit after the %d pending changes are applied", pending)
 	}
 	return tooLarge("set specs", fmt.Sprintf("with these %d specs, the %d endpoints of the fleet would need %s after compression", len(specs), len(known), megabytes(size)), remedy)
+}
+
+// allowances returns the bytes to reserve for each endpoint of the fleet and the specs, by key.
+func allowances(fleet *endpoint.Fleet, specs []endpoint.Spec) map[string]int {
+	all := map[string]int{}
+	reserve := func(spec endpoint.Spec, hasState bool) {
+		id, size := key(spec.EndpointID), 0
+		if !hasState {
+			size = stateSize
+		} else if spec.MaxReplacements > 0 {
+			size = repairSize
+		}
+		all[id] = max(all[id], size)
+	}
+	for _, m := range fleet.Members() {
+		reserve(m.Spec, !m.Looked.IsZero())
+	}
+	for _, spec := range specs {
+		_, isMember := all[key(spec.EndpointID)]
+		reserve(spec, isMember)
+	}
+	return all
 }
 
 // checkChange returns an error if the IDs of a change are incomplete, or would make the input of the next

@@ -151,3 +151,30 @@ func TestFullFleetThatBreaksAtOnceFitsIntoAPayload(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyAMemberThatMayBeReplacedReservesRoom(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := drive(t)
+		plain := d.clouds.Spec
+		plain.EndpointID = plain.ID()
+		replaceable := plain
+		replaceable.MaxReplacements = 1
+		want := func(size int, specs ...endpoint.Spec) {
+			t.Helper()
+			fleet, err := d.Fleet.unpack()
+			d.must(err)
+			if got := allowances(fleet, specs)[key(plain.EndpointID)]; got != size {
+				t.Errorf("got %d reserved bytes, want %d", got, size)
+			}
+		}
+		b := &brokenFleet{drivenFleet: d}
+		d.set([]endpoint.Spec{plain}, Config{})
+		b.work(time.Hour)
+		want(0)
+		want(repairSize, replaceable)
+		d.set([]endpoint.Spec{replaceable}, Config{})
+		b.work(time.Hour)
+		want(repairSize)
+	})
+}
