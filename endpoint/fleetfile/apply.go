@@ -29,8 +29,9 @@ type Result struct {
 
 // Apply connects the entries as they are in the clouds now, and then deletes the planned endpoints. A failed
 // entry does not stop the other entries, but it prevents all deletions. Deletions start no sooner than the
-// client's ConfirmAfter after [NewPlan], in case a read was stale. If the context's deadline is earlier than that, Apply
-// changes nothing and returns an error that matches [endpoint.ErrInvalidArgument].
+// client's ConfirmAfter after [NewPlan], in case a read was stale. Some must then confirm a read for as long
+// again. If the context's deadline leaves no time for these waits, Apply changes nothing and returns an error
+// that matches [endpoint.ErrInvalidArgument].
 //
 // The error joins the errors of the items, and reports a repeated problem once. The result is valid even
 // then. Nothing is rolled back. A plan can be applied only once, so make a new plan to resume.

@@ -2,6 +2,7 @@ package fleetrun
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -89,7 +90,10 @@ func (r *Run) checkWithinFlags() error {
 // placeOf returns where an endpoint to delete is, for comparison with the flags.
 func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
 	if !r.options.AllClusters {
-		s.Cluster, s.NodeGroup = spec.NodeGroup.Cluster, cmp.Or(spec.NodeGroup.ID, "the default node group")
+		s.Cluster = spec.NodeGroup.Cluster
+	}
+	if !r.options.AllClusters || !r.otherCluster(spec.NodeGroup.Cluster) {
+		s.NodeGroup = cmp.Or(spec.NodeGroup.ID, "the default node group")
 	}
 	s.Subscription, s.ResourceGroup = spec.EndpointID.SubscriptionID, spec.EndpointID.ResourceGroupName
 	if r.options.Prune {
@@ -102,4 +106,25 @@ func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
 		s.Subnet = actual.String()
 	}
 	return s
+}
+
+// otherCluster reports whether a cluster is known to differ from the cluster that --node-group refers to.
+func (r *Run) otherCluster(id string) bool {
+	cluster := r.options.shared(r.file).Cluster
+	if r.usesDefaultCluster() {
+		cluster = r.options.Defaults.Cluster
+	}
+	return cluster != "" && cluster != id
+}
+
+// nameDefaultNodeGroups adds the node group's ID to each deletion that omits it, for comparison with --node-group.
+func (r *Run) nameDefaultNodeGroups(ctx context.Context) {
+	if r.options.Flags.NodeGroup == "" {
+		return
+	}
+	for i, target := range r.deletions.Targets {
+		if target.Err == nil && !r.otherCluster(target.Spec.NodeGroup.Cluster) {
+			r.deletions.Targets[i].Spec = r.withNodeGroup(ctx, target.Spec)
+		}
+	}
 }
