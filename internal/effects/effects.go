@@ -5,6 +5,9 @@ package effects
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -44,8 +47,8 @@ type Endpoint struct {
 	TagDifference string
 	// TagObstacle is why no update can correct that difference, or "". TagRemedy is how to remove the obstacle.
 	TagObstacle, TagRemedy string
-	// LostSettings describes the settings that the spec of a replacement omits, if it may have deleted the private endpoint.
-	LostSettings []string
+	// Inherited contains the settings that the spec of a replacement omits, if it may have deleted the private endpoint.
+	Inherited Settings
 	// FormerOwner is the owner of a private endpoint that may have been deleted for a replacement.
 	FormerOwner ownertag.Owner
 }
@@ -55,14 +58,37 @@ func (e Endpoint) MayHaveDeleted() bool {
 	return e.PrivateEndpoint != NotDeleted || e.Registration != NotDeleted
 }
 
-// LossWarnings returns a warning for each of LostSettings if the replacement is unfinished. Each has the old
-// value, which Azure may have deleted.
-func (e Endpoint) LossWarnings() (warnings []string) {
+// Settings are the settings of a private endpoint that a spec can omit without preventing a replacement.
+type Settings struct {
+	Interface, Message string
+	Tags               map[string]string
+}
+
+// IsZero reports whether nothing is set.
+func (s Settings) IsZero() bool { return s.Interface == "" && s.Message == "" && len(s.Tags) == 0 }
+
+// Lost returns the settings that the next call must specify, because a replacement is unfinished.
+func (e Endpoint) Lost() Settings {
 	if e.Created {
-		return nil // the new endpoint has inherited them
+		return Settings{} // the new endpoint has inherited them
 	}
-	for _, setting := range e.LostSettings {
+	return e.Inherited
+}
+
+// LossWarnings returns a warning for each setting of [Endpoint.Lost], with the value that Azure may have deleted.
+func (e Endpoint) LossWarnings() (warnings []string) {
+	warn := func(setting string) {
 		warnings = append(warnings, "the unfinished replacement will lose the "+setting+" unless you specify it")
+	}
+	lost := e.Lost()
+	if lost.Interface != "" {
+		warn("network interface name " + lost.Interface)
+	}
+	if lost.Message != "" {
+		warn("request message " + strconv.Quote(lost.Message))
+	}
+	for _, name := range slices.Sorted(maps.Keys(lost.Tags)) {
+		warn("tag " + strconv.Quote(name+"="+lost.Tags[name]))
 	}
 	return warnings
 }

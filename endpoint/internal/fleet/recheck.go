@@ -2,12 +2,10 @@ package fleet
 
 import (
 	"container/heap"
-	"errors"
 	"strings"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -19,9 +17,8 @@ func (f *Fleet) LookNow(ids ...privatelink.PrivateEndpointID) (n int) {
 	}
 	engine, now := f.init(), time.Now()
 	for key, m := range engine.members {
-		// Such a removal has found somebody else's endpoint, and would delete whatever matches the spec by now.
-		mismatched := m.Removing && errors.Is(m.err, failure.ErrMismatch)
-		if !named[key] && (len(ids) > 0 || mismatched) {
+		// A mismatched removal has found somebody else's endpoint, and would delete whatever matches the spec by now.
+		if !named[key] && (len(ids) > 0 || m.removalMismatched()) {
 			continue
 		}
 		n++

@@ -3,7 +3,6 @@ package model
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
@@ -34,27 +33,6 @@ func SettingsOf(azure privatelink.PrivateEndpoint) Spec {
 		spec.RequestMessage = azure.Connections[0].RequestMessage
 	}
 	return spec
-}
-
-// LostSettings describes each existing setting that the spec of a replacement omits. A setting with a new
-// value is not lost, because the caller has chosen that value.
-func LostSettings(existing, replacement Spec) (lost []string) {
-	if existing.PrivateIPAddress != "" && replacement.PrivateIPAddress == "" {
-		lost = append(lost, "static IP address "+existing.PrivateIPAddress)
-	}
-	if existing.CustomNetworkInterfaceName != "" && replacement.CustomNetworkInterfaceName == "" {
-		lost = append(lost, "network interface name "+existing.CustomNetworkInterfaceName)
-	}
-	if existing.RequestMessage != "" && replacement.RequestMessage == "" {
-		lost = append(lost, "request message "+strconv.Quote(existing.RequestMessage))
-	}
-	for _, name := range Missing(slices.Sorted(maps.Keys(existing.Tags)), slices.Collect(maps.Keys(replacement.Tags))) {
-		lost = append(lost, "tag "+strconv.Quote(name+"="+existing.Tags[name]))
-	}
-	for _, id := range Missing(existing.ApplicationSecurityGroupIDs, replacement.ApplicationSecurityGroupIDs) {
-		lost = append(lost, "application security group "+id)
-	}
-	return lost
 }
 
 // Missing returns the wanted names or resource IDs that are not present. Like Azure, it ignores letter case.

@@ -69,11 +69,10 @@ func acceptsDeletion(resp *http.Response) bool {
 }
 
 // noteLostSettings records the settings of the private endpoint that a later call would not know.
-func (r *Run) noteLostSettings() {
-	lost := model.LostSettings(r.endpoint.Settings(), r.spec)
+func (r *Run) noteLostSettings(former *model.Inherited) {
 	r.effects.Note(r.endpoint.ID, func(e *effects.Endpoint) {
-		if e.LostSettings == nil { // a second replacement deletes only what the run has created
-			e.LostSettings = lost
+		if former != nil && e.Inherited.IsZero() { // a second replacement deletes only what the run has created
+			e.Inherited = effects.Settings{Interface: former.Interface, Message: former.Message, Tags: former.Tags}
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,6 +35,14 @@ func TestDeleteKeepsASuccessorUntilRefresh(t *testing.T) {
 	for name, obtain := range map[string]func(*testing.T, *fixture.Clouds) *endpoint.Endpoint{
 		"rejected endpoint": func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
 			addBroken(t, w, "rejected", privatelink.PrivateEndpointParameters{})
+			return w.Existing(t)
+		},
+		"custom interface name and a failed registration": func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
+			addBroken(t, w, "failed", privatelink.PrivateEndpointParameters{CustomNetworkInterfaceName: "tidb-nic"})
+			return w.Existing(t)
+		},
+		"custom interface name and no registration": func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
+			addBroken(t, w, "disconnected", privatelink.PrivateEndpointParameters{CustomNetworkInterfaceName: "tidb-nic"})
 			return w.Existing(t)
 		},
 		"another static IP address": func(t *testing.T, w *fixture.Clouds) *endpoint.Endpoint {
@@ -78,6 +87,22 @@ func TestDeleteRemovesAnEntryForWhichAzureWasNotRead(t *testing.T) {
 		w := fixture.New(t, fixture.Options{})
 		w.Connect(t)
 		fixture.Check(t, listWithoutAzure(t, w).Delete(t.Context(), nil))
+		w.WantDisconnected(t)
+	})
+}
+
+func TestUnfinishedDeleteDoesNotRecommendDisconnect(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		ep := w.Connect(t)
+		fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Path: "privateEndpointConnections/*", Status: http.StatusInternalServerError, Times: -1}))
+		var failed *endpoint.Error
+		if err := ep.Delete(t.Context(), nil); !errors.As(err, &failed) || !strings.HasSuffix(failed.Remedy, "then delete the endpoint again") {
+			t.Errorf("got the error %v, want a remedy that names no other call", err)
+		}
+		w.Sim.ClearFaults()
+		fixture.Check(t, ep.Delete(t.Context(), nil))
 		w.WantDisconnected(t)
 	})
 }

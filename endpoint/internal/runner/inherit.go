@@ -7,14 +7,24 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
+// mayReplace reports whether the run may replace the private endpoint in the last read, if it is or becomes broken.
+// An endpoint that the spec does not describe may be another team's.
+func (r *Run) mayReplace() bool {
+	if allowed := r.state.Replaced < r.spec.MaxReplacements || r.state.Replacing; !allowed || !r.goal.Keeps() {
+		return false
+	}
+	return model.Judge(r.spec, r.service.Snapshot(), r.endpoint.Snapshot(), r.state.Paired).Described()
+}
+
 // inheritance returns what a replacement would take from the private endpoint in the last read. It returns nil
 // unless that endpoint is broken and the run may delete it.
 func (r *Run) inheritance() *model.Inherited {
-	if allowed := r.spec.MaxReplacements > 0 || r.state.Replacing; !allowed || !r.goal.Keeps() {
+	if !r.mayReplace() {
 		return nil
 	}
 	e := r.endpoint.Snapshot()
@@ -32,16 +42,19 @@ func (r *Run) loss() decide.Loss {
 	if former == nil {
 		return decide.Loss{}
 	}
+	var found, missing []string
 	if address := r.endpoint.Settings().PrivateIPAddress; address != "" && r.spec.PrivateIPAddress == "" {
-		return decide.Loss{
-			Found:  "the new endpoint would lose the static IP address " + address,
-			Remedy: "specify that IP address[ with {Spec.PrivateIPAddress}], then try again",
-		}
+		found = append(found, "would lose the static IP address "+address)
+		missing = append(missing, "that IP address[ with {Spec.PrivateIPAddress}]")
 	}
 	if len(former.Groups) > 0 && !r.resumable {
+		found = append(found, "would not be in application security group "+strings.Join(former.Groups, " or "))
+		missing = append(missing, "each of the endpoint's application security groups")
+	}
+	if len(found) > 0 {
 		return decide.Loss{
-			Found:  "the new endpoint would not be in application security group " + strings.Join(former.Groups, " or "),
-			Remedy: "specify each of the endpoint's application security groups, then try again",
+			Found:  "the new endpoint " + strings.Join(found, ", and "),
+			Remedy: failure.Advice("specify " + strings.Join(missing, " and ") + ", then try again"),
 		}
 	}
 	_, tags := r.endpoint.Tagged()
@@ -57,6 +70,7 @@ func (r *Run) loss() decide.Loss {
 }
 
 // rememberSettings saves the settings while a replacement is due, in case the step that deletes the endpoint is lost.
+// The successor therefore inherits them even if somebody else deletes the endpoint in that time.
 func (r *Run) rememberSettings(now decide.Situation) {
 	if !r.resumable {
 		return
@@ -78,9 +92,27 @@ func (r *Run) notePredecessor(mayHaveDeleted bool) {
 		r.state.NoteOwner(ownertag.OwnerOf(tags))
 		r.state.NoteFormer(r.endpoint.Inherited(r.spec))
 		r.effects.Note(e.ID, func(o *effects.Endpoint) { o.FormerOwner = r.state.Owner })
-		r.noteLostSettings()
-	} else if !r.state.Deleted.Remove { // the successor of an endpoint that somebody else has deleted inherits nothing
+		r.noteLostSettings(r.state.Former)
+	} else {
+		r.forgetPredecessor()
+	}
+}
+
+// forgetPredecessor drops what was saved for a replacement, unless the run may have deleted the endpoint.
+func (r *Run) forgetPredecessor() {
+	if !r.state.Deleted.Remove {
 		r.state.NoteOwner(ownertag.Owner{})
 		r.state.NoteFormer(nil)
+	}
+}
+
+// AbandonReplacement records that the run has failed. If the private endpoint remains, the next run reads its settings
+// again. Saved settings would outlive an endpoint that somebody else deletes in the meantime.
+func (r *Run) AbandonReplacement() {
+	if r.endpoint == nil || !r.state.Started || r.state.MaybeSent {
+		return // a lost step may have deleted the endpoint
+	}
+	if state := r.endpoint.Snapshot().ProvisioningState; state != "" && state != privatelink.ProvisioningStateDeleting {
+		r.forgetPredecessor()
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
@@ -177,6 +178,13 @@ func TestReplacementStopsBeforeALossUntilItsRemedyIsFollowed(t *testing.T) {
 				groups := []string{w.AddSecurityGroup(t, "db", "eastus2")}
 				return privatelink.PrivateEndpointParameters{ApplicationSecurityGroupIDs: groups}, func() { w.Spec.ApplicationSecurityGroupIDs = groups }
 			}},
+		"IP address and security group": {[]string{"Connect"}, "with Spec.PrivateIPAddress and each of the endpoint's application security groups",
+			func(t *testing.T, w *fixture.Clouds) (privatelink.PrivateEndpointParameters, func()) {
+				p := privatelink.PrivateEndpointParameters{PrivateIPAddress: "10.0.0.50", ApplicationSecurityGroupIDs: []string{w.AddSecurityGroup(t, "db", "eastus2")}}
+				return p, func() {
+					w.Spec.PrivateIPAddress, w.Spec.ApplicationSecurityGroupIDs = p.PrivateIPAddress, p.ApplicationSecurityGroupIDs
+				}
+			}},
 		"51 tags": {[]string{"Connect", "ConnectAll", "Plan", "fleet", "controller"}, "specify fewer tags",
 			func(_ *testing.T, w *fixture.Clouds) (privatelink.PrivateEndpointParameters, func()) {
 				w.Spec.Tags = numberedTags(48)
@@ -246,6 +254,83 @@ func TestEndpointThatOthersDeleteIsNotInherited(t *testing.T) {
 				}
 				w.Sim.ClearFaults()
 				w.DeleteInAzure(t, true)
+				w.Spec.Tags = map[string]string{"new": "yes"}
+				_, err = driver.drive(t, w, state, 0)
+				fixture.Check(t, err)
+				if diff := cmp.Diff(w.Spec.Tags, w.Tags(t)); diff != "" {
+					t.Errorf("tags (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
+}
+
+func TestAnotherTeamsEndpointIsNotInherited(t *testing.T) {
+	t.Parallel()
+	for name, driver := range savedDrivers {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := fixture.New(t, fixture.Options{})
+				addBroken(t, w, "rejected", privatelink.PrivateEndpointParameters{
+					ConnectionName: "theirs", RequestMessage: "their ticket", CustomNetworkInterfaceName: "their-nic",
+					ApplicationSecurityGroupIDs: []string{w.AddSecurityGroup(t, "theirs", "eastus2")},
+					Tags:                        map[string]string{"team": "theirs", ownertag.Fleet: "their-file", ownertag.Cluster: w.Cluster.ClusterID},
+				})
+				theirs := w.Spec
+				ours, err := privatelink.ParseSubnetID(w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "ours", ResourceGroup: theirs.SubnetID.ResourceGroupName}))
+				fixture.Check(t, err)
+				w.Spec.SubnetID = ours
+				state, _, _, err := driver(t, w, "", false) // the mismatch is not confirmed yet
+				fixture.Check(t, err)
+				fixture.Check(t, w.Client.Disconnect(t.Context(), theirs, nil))
+				time.Sleep(24 * time.Hour)
+				_, err = driver.drive(t, w, state, 0)
+				fixture.Check(t, err)
+				want := privatelink.PrivateEndpointParameters{ConnectionName: w.Spec.EndpointID.Name}
+				if diff := cmp.Diff(want, settingsInAzure(t, w), cmpopts.EquateEmpty()); diff != "" {
+					t.Errorf("settings (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
+}
+
+// A controller cannot tell this deletion from its own in a lost call.
+func TestEndpointThatOthersDeleteDuringItsReplacementIsInherited(t *testing.T) {
+	t.Parallel()
+	for name, driver := range savedDrivers {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := fixture.New(t, fixture.Options{})
+				addBroken(t, w, "disconnected", privatelink.PrivateEndpointParameters{Tags: map[string]string{"team": "old"}})
+				state, _, _, err := driver(t, w, "", false)
+				fixture.Check(t, err)
+				fixture.Check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+				_, err = driver.drive(t, w, state, 0)
+				fixture.Check(t, err)
+				if diff := cmp.Diff(map[string]string{"team": "old"}, w.Tags(t)); diff != "" {
+					t.Errorf("tags (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
+}
+
+func TestFailedReplacementLeavesNothingToInherit(t *testing.T) {
+	t.Parallel()
+	for name, driver := range savedDrivers {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := fixture.New(t, fixture.Options{})
+				addBroken(t, w, "rejected", privatelink.PrivateEndpointParameters{Tags: map[string]string{"team": "old", ownertag.Fleet: "shop"}})
+				fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Method: http.MethodDelete, Path: "privateEndpointConnections/*", Status: http.StatusForbidden, Times: -1}))
+				state, err := driver.drive(t, w, "", 0)
+				if !errors.Is(err, endpoint.ErrPermission) {
+					t.Fatalf("got the error %v, want ErrPermission", err)
+				}
+				w.Sim.ClearFaults()
+				fixture.Check(t, w.Client.Disconnect(t.Context(), w.Spec, nil))
+				time.Sleep(time.Hour)
 				w.Spec.Tags = map[string]string{"new": "yes"}
 				_, err = driver.drive(t, w, state, 0)
 				fixture.Check(t, err)

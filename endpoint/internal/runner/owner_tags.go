@@ -29,10 +29,10 @@ func (r *Run) tagsForNew() map[string]string {
 
 // rememberOwner saves the owner while a replacement may follow, in case the step that deletes the endpoint is lost.
 func (r *Run) rememberOwner() {
-	mayReplace := r.goal.Keeps() && r.spec.MaxReplacements > 0
-	if _, tags := r.endpoint.Tagged(); r.state.Action == model.ActionNone {
+	switch _, tags := r.endpoint.Tagged(); {
+	case r.state.Action == model.ActionNone:
 		r.state.NoteOwner(ownertag.Owner{})
-	} else if tags != nil && mayReplace && !r.state.Deleted.Remove {
+	case tags != nil && r.mayReplace() && !r.state.Deleted.Remove:
 		r.state.NoteOwner(ownertag.OwnerOf(tags))
 	}
 }

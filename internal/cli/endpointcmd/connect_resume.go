@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/suggest"
 	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
@@ -22,7 +23,7 @@ func connectResumeFlags(s *session.Session, spec endpoint.Spec, w locate.Propert
 		// These flags are a complete location too, because an endpoint is always in its subnet's subscription.
 		location = warnOfLostSubnet(s, spec)
 	}
-	return slices.Concat(location, warnOfLostOwner(s, spec, record))
+	return slices.Concat(location, suggest.LostFlags(record.Of(spec.ID()).Lost()), warnOfLostOwner(s, spec, record))
 }
 
 // missingOwnerTags returns the names of the ownership tags that the user has not passed.

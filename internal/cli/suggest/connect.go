@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
+	"github.com/tidb-azure/tidbprivatelink/internal/effects"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/shell"
 )
@@ -17,31 +19,53 @@ const subnetPlaceholder = "SUBNET_ID"
 
 // ConnectArgs returns the arguments of the connect command for a spec. They depend on no default.
 func ConnectArgs(spec endpoint.Spec) []string {
-	args := []string{"connect", spec.ID().String()}
-	add := func(flag, value string) {
-		if value != "" {
-			args = append(args, flag, value)
-		}
-	}
-	add("--cluster", spec.NodeGroup.Cluster)
-	add("--node-group", spec.NodeGroup.ID)
-	add("--subnet", cmp.Or(spec.SubnetID.String(), subnetPlaceholder))
-	add("--ip", spec.PrivateIPAddress)
-	add("--nic", spec.CustomNetworkInterfaceName)
-	add("--message", spec.RequestMessage)
-	for _, name := range slices.Sorted(maps.Keys(spec.Tags)) {
-		add("--tag", name+"="+spec.Tags[name])
-	}
-	for _, id := range spec.ApplicationSecurityGroupIDs {
-		add("--asg", id)
-	}
+	args := slices.Concat([]string{"connect", spec.ID().String()},
+		flagIfSet("--cluster", spec.NodeGroup.Cluster), flagIfSet("--node-group", spec.NodeGroup.ID),
+		flagIfSet("--subnet", cmp.Or(spec.SubnetID.String(), subnetPlaceholder)), settingFlags(spec))
 	if spec.UpdateTags {
 		args = append(args, "--update-tags")
 	}
 	if spec.MaxReplacements > 0 {
-		add("--max-replacements", strconv.Itoa(spec.MaxReplacements))
+		args = append(args, "--max-replacements", strconv.Itoa(spec.MaxReplacements))
 	}
 	return args
+}
+
+// settingFlags returns the flags for the optional settings of a private endpoint.
+func settingFlags(spec endpoint.Spec) []string {
+	args := slices.Concat(flagIfSet("--ip", spec.PrivateIPAddress), flagIfSet("--nic", spec.CustomNetworkInterfaceName), flagIfSet("--message", spec.RequestMessage))
+	for _, name := range slices.Sorted(maps.Keys(spec.Tags)) {
+		args = append(args, "--tag", name+"="+spec.Tags[name])
+	}
+	for _, id := range spec.ApplicationSecurityGroupIDs {
+		args = append(args, "--asg", id)
+	}
+	return args
+}
+
+func flagIfSet(flag, value string) []string {
+	if value == "" {
+		return nil
+	}
+	return []string{flag, value}
+}
+
+// LostFlags returns the flags that restore the settings of an unfinished replacement, as far as they can be printed.
+func LostFlags(lost effects.Settings) []string {
+	spec, _ := printable(specOf(lost))
+	return settingFlags(spec)
+}
+
+// AfterDeletion returns the command that finishes a replacement with the settings of the deleted endpoint.
+func (s Suggester) AfterDeletion(typed endpoint.Spec, did effects.Endpoint) base.Suggestion {
+	spec := merged(typed, specOf(did.Lost()))
+	spec.NodeGroup, spec.EndpointID, spec.MaxReplacements = typed.NodeGroup, typed.EndpointID, typed.MaxReplacements
+	spec.Tags = did.FormerOwner.AddTo(spec.Tags)
+	return base.Suggestion{Purpose: "To finish the replacement" + ifComplete(spec, " and keep the endpoint's settings"), Command: s.connect(spec)}
+}
+
+func specOf(s effects.Settings) endpoint.Spec {
+	return endpoint.Spec{CustomNetworkInterfaceName: s.Interface, RequestMessage: s.Message, Tags: s.Tags}
 }
 
 // printable returns the spec without the settings that a printed command cannot express, and describes them.
