@@ -82,7 +82,11 @@ func TestHalfARemovalSaysWhatIsLeft(t *testing.T) {
 				if len(left.PrivateEndpoints) != 0 || len(left.Connections) != 1 {
 					t.Fatalf("%d private endpoints and %d connections are left, want the latter alone", len(left.PrivateEndpoints), len(left.Connections))
 				}
-				for _, part := range []string{"TiDB Cloud still has its registration " + left.Connections[0].ID, left.Connections[0].Host, "may assign to another machine", "Client.Disconnect"} {
+				remedy := "Client.Disconnect"
+				if verb == "Delete" {
+					remedy = "delete the endpoint again"
+				}
+				for _, part := range []string{"TiDB Cloud still has its registration " + left.Connections[0].ID, left.Connections[0].Host, "may assign to another machine", remedy} {
 					if err == nil || !strings.Contains(err.Error(), part) {
 						t.Errorf("error %v does not say %q", err, part)
 					}
