@@ -44,7 +44,7 @@ func TestBulkRecreation(t *testing.T) {
 	inProgress()
 
 	hold("PUT")
-	b.settleUntil(w, `document.querySelector('progress').value > 0.25`) // both are deleted, after two of seven steps
+	b.settleUntil(w, `document.querySelector('progress').value > 0.3`) // both are deleted, after two of six steps
 	inProgress()
 	b.click("one")
 	b.verdict("one is being re-created")

@@ -101,6 +101,44 @@ func TestDeletionChecksEachEndpointAgain(t *testing.T) {
 	b.quiet()
 }
 
+// TestDeletionKeepsARecreatedEndpoint replaces b while the deletion of a is slow. The new endpoint
+// has the same connection status as the old endpoint.
+func TestDeletionKeepsARecreatedEndpoint(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		state   simulator.EndpointState
+		replace func(w *world)
+	}{
+		"discovered": {simulator.EndpointStateDiscovered, func(w *world) { w.create("b", w.cluster.ServiceID) }},
+		"working": {simulator.EndpointStateWrongAddress, func(w *world) {
+			old := w.registration("b")
+			w.send("DELETE", "/v1beta1/clusters/"+old.ClusterID+"/tidbNodeGroups/"+old.NodeGroupID+"/privateEndpointConnections/"+old.ID, "null")
+			w.settle()
+			w.connect("b", w.cluster, "")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			w.add(c.state, "a", "b")
+			w.sim.Advance(2 * time.Hour)
+			b := open(t, w.page("#/clean"))
+			b.verdict("Delete 2 endpoints?")
+			release := b.hold(deletes)
+			b.click("Delete 2 endpoints")
+			b.until(`window.held.length`)
+			w.deletes("b")
+			w.settle()
+			c.replace(w)
+			w.settle()
+			release()
+			b.wantRemaining(w, "b")
+			b.sees("Could not delete b. It was accepted or re-created after you selected it.")
+			b.quiet()
+		})
+	}
+}
+
 // TestConfirmationKeepsItsAction checks that a confirmation does not turn into a deletion when its
 // endpoint no longer needs the action.
 func TestConfirmationKeepsItsAction(t *testing.T) {

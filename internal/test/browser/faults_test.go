@@ -117,7 +117,7 @@ func TestActiveFaultsAreVisibleFromEveryView(t *testing.T) {
 
 func TestInvalidCustomFault(t *testing.T) {
 	t.Parallel()
-	w := newServedWorld(t, "-strict")
+	w := newServedWorld(t)
 	b := open(t, w.page("#/faults"))
 	hintOf := func(field string) string {
 		return `document.querySelector(` + quoted(field) + `).closest('label').querySelector('.bad')?.innerText`

@@ -41,7 +41,7 @@ func (w *world) addRejectedWithSettings() (wantSettings func()) {
 		if got := w.address("pe"); got != "10.0.0.50" {
 			w.Errorf("the IP address is %s, want 10.0.0.50", got)
 		}
-		for path, wanted := range map[string][]string{id: {`"team":"orders"`, `/networkInterfaces/nic-orders"`}, id + "/privateDnsZoneGroups/default": {zone}} {
+		for path, wanted := range map[string][]string{id: {`"team":"orders"`, `/networkInterfaces/nic-orders"`}, id + "/privateDnsZoneGroups/default": {zone, `"properties":{"provisioningState":"Succeeded","privateDnsZoneConfigs"`}} {
 			var document struct{ Body json.RawMessage }
 			w.get("documents?path="+url.QueryEscape(path+version), &document)
 			for _, want := range wanted {
@@ -70,9 +70,10 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 	t.Parallel()
 	onBothServers(t, func(t *testing.T, w *world) {
 		wantSettings := w.addRejectedWithSettings()
-		w.post("commands/LimitPrivateEndpoints", `{"most":0,"full":true}`)
 		b := open(t, w.page("#/endpoints/pe"))
 		b.click("Delete and re-create")
+		b.sees("0 of 1 done")
+		w.post("commands/LimitPrivateEndpoints", `{"most":0,"full":true}`)
 		b.settleUntil(w, isUnfinished)
 		b.run(chromedp.Reload())
 		b.until(isUnfinished + ` && ` + warnsBeforeClosing)
@@ -84,6 +85,7 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 			{`{"method":"PUT","status":409}`, "Azure returned an error: Conflict"},
 			{`{"method":"PUT","later":true}`, "Azure failed to create the private endpoint."},
 			{`{"method":"PUT","path":"privateDnsZoneGroups/*","status":403}`, "Azure returned an error: Forbidden"},
+			{`{"method":"PUT","path":"privateDnsZoneGroups/*","later":true}`, "Azure failed to create the private DNS zone group."},
 		} {
 			w.post("faults", attempt.fault)
 			b.click("Retry")
@@ -100,31 +102,161 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 	})
 }
 
+// restartable serves the simulator at a fixed address. The returned function restarts the server
+// with a saved state, while the tab is re-creating pe.
+func (w *world) restartable() (restart func(b *tab, state *bytes.Buffer)) {
+	address := testport.Reserve(w.T)
+	server := serveAt(w.T, address, w.sim)
+	w.Cleanup(func() { stop(server) })
+	w.base = server.URL
+	return func(b *tab, state *bytes.Buffer) {
+		w.Helper()
+		stop(server)
+		b.sees("Connection lost")
+		restarted, err := simulator.Load(state, &simulator.Options{Clock: simulator.Manual()})
+		w.must(err)
+		server, w.sim = serveAt(w.T, address, restarted), restarted
+		b.sees("The server restarted, which stopped the changes to pe.")
+	}
+}
+
+func (w *world) save() *bytes.Buffer {
+	w.Helper()
+	var state bytes.Buffer
+	w.must(w.sim.Save(&state))
+	return &state
+}
+
 // TestRecreationSurvivesARestart restarts the server while neither cloud has the endpoint.
 func TestRecreationSurvivesARestart(t *testing.T) {
 	t.Parallel()
-	w, address := newWorld(t, nil), testport.Reserve(t)
-	server := serveAt(t, address, w.sim)
-	t.Cleanup(func() { stop(server) })
-	w.base = server.URL
+	w := newWorld(t, nil)
+	restart := w.restartable()
 	wantSettings := w.addRejectedWithSettings()
 	w.post("faults", `{"method":"PUT","status":503,"times":-1}`)
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete and re-create")
 	b.settleUntil(w, `document.body.innerText.includes('Could not re-create pe yet')`)
 
-	stop(server)
-	b.sees("Connection lost")
-	var state bytes.Buffer
-	w.must(w.sim.Save(&state))
-	restarted, err := simulator.Load(&state, &simulator.Options{Clock: simulator.Manual()})
-	w.must(err)
-	server, w.sim = serveAt(t, address, restarted), restarted
-	b.sees("The server restarted, which stopped the changes to pe.")
+	restart(b, w.save())
 	b.until(isUnfinished)
 	b.click("Retry")
 	b.settleUntil(w, isReady)
 	wantSettings()
+}
+
+func TestRetryReplacesARestoredEndpoint(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	restart := w.restartable()
+	w.connect("pe", w.cluster, "10.0.0.99")
+	broken := w.save()
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.sees("0 of 1 done")
+
+	restart(b, broken)
+	b.until(isUnfinished)
+	b.click("Retry")
+	b.settleUntil(w, isReady+` && !`+warnsBeforeClosing)
+}
+
+func TestRetryKeepsARestoredEndpointThatWorks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	restart := w.restartable()
+	w.connect("pe", w.cluster, "")
+	working := w.save()
+	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.sees("0 of 1 done")
+
+	restart(b, working)
+	b.until(isReady)
+	b.click("Retry")
+	b.sees("Could not re-create pe. It was accepted or re-created after you selected it.")
+	if w.settle(); !w.opens("pe") {
+		t.Error("pe no longer works")
+	}
+}
+
+const isNameTaken = `document.querySelector('.panel .cause').innerText.startsWith('Another endpoint now has its name.')`
+
+func TestRecreationStopsIfItsNameIsTaken(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.addRejectedWithSettings()
+	w.post("faults", `{"method":"PUT","status":503,"times":-1}`)
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.settleUntil(w, `document.body.innerText.includes('Could not re-create pe yet')`)
+	release := b.hold(`url.endsWith('/snapshot')`)
+	b.until(`window.held.length`)
+	w.sim.ClearFaults()
+	w.create("pe", w.cluster.ServiceID)
+	release()
+	b.settleUntil(w, isUnfinished+` && `+isNameTaken)
+	b.quiet()
+}
+
+func TestRetryLeavesAnotherEndpointAlone(t *testing.T) {
+	t.Parallel()
+	for name, rejected := range map[string]bool{"pending": false, "rejected": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			wantSettings := w.addRejectedWithSettings()
+			w.post("faults", `{"method":"PUT","status":409}`)
+			b := open(t, w.page("#/endpoints/pe"))
+			b.click("Delete and re-create")
+			b.settleUntil(w, isUnfinished)
+			b.load(w.page("#/new/" + w.cluster.NodeGroupID))
+			b.fill("#name", "pe")
+			b.sees("An endpoint with this name already exists.")
+
+			w.create("pe", w.cluster.ServiceID)
+			w.settle()
+			if rejected {
+				w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+			}
+			b.load(w.page("#/endpoints/pe"))
+			b.click("Retry")
+			b.until(isUnfinished + ` && ` + isNameTaken)
+
+			w.deletes("pe")
+			w.settle()
+			b.click("Retry")
+			b.settleUntil(w, isReady+` && !`+warnsBeforeClosing)
+			wantSettings()
+			b.quiet()
+		})
+	}
+}
+
+func TestRecreationNeedsRoom(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateRejected, "pe", "other")
+	w.connect("replaced", w.cluster, "")
+	w.deletes("replaced")
+	w.settle()
+	w.create("replaced", w.cluster.ServiceID)
+	w.settle()
+	b := open(t, w.page("#/endpoints/pe"))
+	for _, limit := range []string{`{"most":2}`, `{"most":0,"full":true}`} {
+		w.post("commands/LimitPrivateEndpoints", `{"most":3}`) // the deletion makes room
+		b.sees("Delete and re-create")
+		w.post("commands/LimitPrivateEndpoints", limit)
+		b.sees("The endpoint cannot be re-created. Its virtual network is full.")
+		b.lacks("Delete and re-create")
+	}
+	b.load(w.page(""))
+	b.sees("2 cannot be re-created")
+	b.click("Repair…")
+	b.click("Repair replaced")
+	b.settleUntil(w, heading+` === '1 of 3 endpoints works'`)
+	b.quiet()
 }
 
 func TestUnfinishedRecreationsCanBeDiscarded(t *testing.T) {

@@ -1,6 +1,6 @@
 // Accepting an endpoint, and advancing the clock.
 import { call, command, Refusal, send } from './api.js';
-import { reread, store } from './store.js';
+import { reread, say, store } from './store.js';
 
 /** @typedef {import('./rows.js').Row} Row */
 
@@ -33,17 +33,18 @@ export async function accept(r, address = r.address) {
 }
 
 /**
- * patiently retries a request that hit the API key's rate limit. It does not retry while the clock
- * is stopped, because the limit would never reset.
+ * patiently retries a request that hit the API key's rate limit, but only twice, because a fault can
+ * last indefinitely. It does not retry while the clock is stopped, because the limit would never reset.
  * @param {() => Promise<unknown>} request
  */
 async function patiently(request) {
-  for (;;) {
+  for (let retries = 2; ; retries--) {
     try {
       return await request();
     } catch (e) {
       const speed = store.status?.clock.speed;
-      if (!(e instanceof Refusal) || e.status !== 429 || !speed) throw e;
+      if (!(e instanceof Refusal) || e.status !== 429 || !speed || !retries) throw e;
+      say('Waiting for TiDB Cloud’s rate limit to reset');
       await new Promise((done) => { setTimeout(done, Math.min(60000, 61000 / speed)); });
     }
   }

@@ -1,17 +1,18 @@
 // The steps of a job, which deletes, re-creates, repairs or accepts one endpoint.
 import { registrations } from './actions.js';
-import { azurePath, call, look, Refusal, send } from './api.js';
+import { azurePath, call, command, look, Refusal, send } from './api.js';
 import { store } from './store.js';
-import { find, nameOf, obstacleOf } from './rows.js';
+import { find, nameOf, obstacleOf, renewalObstacleOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
  * @typedef {import('./store.js').Snapshot} Snapshot
  * @typedef {import('./store.js').Definition} Definition
+ * @typedef {import('./store.js').Seen} Seen
  * Job contains the remaining steps for one endpoint. planned is the initial number of steps.
  * seen is the endpoint's row when the user chose the action. registration is the path of the
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, seen: Pick<Row, 'connection' | 'here'>, registration: string, registrations: string}} Job
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
@@ -21,17 +22,46 @@ const mayWork = (status) => status === 'Pending' || status === 'Approved';
 export async function planJob(job, now) {
   const r = find(job.id), current = endpointIn(job, now); // the row can be older than an earlier attempt
   if (!r) throw new Refusal('The endpoint no longer exists.');
-  if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw new Refusal('Another endpoint now has its name.');
-  if (job.action !== 'delete' && obstacleOf(r)) throw new Refusal(obstacleOf(r));
+  if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw nameTaken();
+  const isNew = job.retried && current && await canBeKept(job, current);
+  const obstacle = job.action === 're-create' && current && !isNew ? renewalObstacleOf(r) : obstacleOf(r);
+  if (job.action !== 'delete' && obstacle) throw new Refusal(obstacle);
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
-  const isNew = job.retried && current?.provisioningState !== 'Deleting' && mayWork(current?.connectionStatus); // an earlier attempt got this far
   const steps = isNew ? [] : job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
   if (job.action === 're-create') {
-    steps.push('CreateEndpoint', 'WaitForCreation', 'CreateZoneGroups');
+    job.definition ||= await definitionOf(r.id);
+    steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']));
     if (group) steps.push('WaitForDiscovery', 'Accept');
-  }
-  if (steps.includes('CreateEndpoint')) job.definition ||= await definitionOf(r.id);
+  } else if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
   Object.assign(job, { steps, planned: steps.length, registration: r.here ? `${registrations(r.here)}/${r.here.id}` : '', registrations: group ? registrations(group) : '' });
+}
+
+/**
+ * canBeKept reports whether a retry can continue with the endpoint that it finds, because an earlier
+ * attempt has created it. It throws if the endpoint is another client's.
+ * @param {Job} job
+ * @param {import('./store.js').PrivateEndpoint} current
+ */
+async function canBeKept(job, current) {
+  if (await creationTimeOf(job) === job.original.created) {
+    job.seen = job.original; // a restart may have restored a moment at which it still worked
+    return false;
+  }
+  await checkDefinition(job);
+  return current.provisioningState !== 'Deleting' && mayWork(current.connectionStatus);
+}
+
+const nameTaken = () => new Refusal('Another endpoint now has its name.', '', 409);
+
+/** checkDefinition throws if the endpoint in Azure does not have the settings that the job has kept. @param {Job} job */
+async function checkDefinition({ id, definition }) {
+  if (JSON.stringify((await definitionOf(id)).body) !== JSON.stringify(definition?.body)) throw nameTaken();
+}
+
+/** creationTimeOf reads when the endpoint was created, if it exists. @param {Job} job @returns {Promise<string | undefined>} */
+async function creationTimeOf(job) {
+  const { privateEndpoints } = await command('EndpointTimes');
+  return Object.entries(privateEndpoints).find(([id]) => id.toLowerCase() === job.id.toLowerCase())?.[1].createdAt;
 }
 
 /** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
@@ -88,16 +118,18 @@ const registrationIn = (job, now) => now.connections.find((c) => c.endpointId.to
  * checkStillUnwanted throws if another client has accepted or re-created the endpoint since the user
  * saw it. It reads both clouds again, because the other jobs can take minutes after the snapshot.
  * @param {Job} job
- * @param {Snapshot} now
  */
-async function checkStillUnwanted(job, now) {
-  const listed = registrationIn(job, now), { seen } = job;
-  const [{ properties: p }, registration] = await Promise.all([look(azurePath(job.id)), listed && look(`${job.registrations}/${listed.id}`)]);
-  const connection = (p?.manualPrivateLinkServiceConnections?.[0] || p?.privateLinkServiceConnections?.[0])?.properties.privateLinkServiceConnectionState.status;
-  const state = registration?.endpointState, sameRegistration = listed?.id === seen.here?.id && state === seen.here?.state;
-  const accepted = ['PENDING', 'ACTIVE'].includes(state) && !sameRegistration;
-  if (mayWork(connection) && (accepted || connection !== seen.connection)) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
+async function checkStillUnwanted(job) {
+  const [now, created] = await Promise.all([call('GET', 'snapshot'), creationTimeOf(job)]), { seen } = job;
+  const connection = endpointIn(job, now)?.connectionStatus, listed = registrationIn(job, now);
+  const sameRegistration = listed?.id === seen.here?.id && listed?.state === seen.here?.state;
+  const accepted = ['PENDING', 'ACTIVE'].includes(listed?.state || '') && !sameRegistration;
+  const recovered = mayWork(connection) && (accepted || connection !== seen.connection), replaced = created && created !== seen.created;
+  if (recovered || replaced) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
 }
+
+/** zoneGroupOf returns the first private DNS zone group that a job has still to wait for. @param {Job} job */
+const zoneGroupOf = ({ definition, steps }) => (definition?.zoneGroups || []).slice(-steps.filter((step) => step === 'WaitForZoneGroup').length)[0];
 
 /**
  * requestSteps are the steps that change something. A step is repeated after a lost response, so it
@@ -108,28 +140,30 @@ const requestSteps = {
   async DeleteEndpoint(job, now) {
     const state = endpointIn(job, now)?.provisioningState;
     if (!state || state === 'Deleting') return;
-    await checkStillUnwanted(job, now);
+    await checkStillUnwanted(job);
     await send('DELETE', azurePath(job.id));
   },
   async Unregister(job, now) {
     const listed = now.connections.find((c) => `${registrations(c)}/${c.id}` === job.registration);
     if (!listed || listed.state === 'DELETING') return;
-    await checkStillUnwanted(job, now);
+    await checkStillUnwanted(job);
     await send('DELETE', job.registration);
   },
-  async CreateEndpoint(job, now) {
-    const state = endpointIn(job, now)?.provisioningState;
+  async CreateEndpoint(job) {
+    const state = endpointIn(job, await call('GET', 'snapshot'))?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
+    if (state) await checkDefinition(job);
     if (!state || state === 'Failed') await send('PUT', azurePath(job.id), job.definition?.body);
   },
-  async CreateZoneGroups({ definition }) {
-    for (const { path, body } of definition?.zoneGroups || []) await send('PUT', path, body);
+  async CreateZoneGroup(job) {
+    const { path, body } = zoneGroupOf(job);
+    await send('PUT', path, body);
   },
   async Accept(job, now) {
     if (registrationIn(job, now)?.state === 'DISCOVERED') await send('POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
   },
 };
 
-/** waitSteps report whether a wait is over, and throw if it has failed. @type {Record<string, (job: Job, now: Snapshot) => boolean>} */
+/** waitSteps report whether a wait is over, and throw if it has failed. @type {Record<string, (job: Job, now: Snapshot) => boolean | Promise<boolean>>} */
 const waitSteps = {
   WaitForEndpoint(job, now) {
     const state = endpointIn(job, now)?.provisioningState;
@@ -140,6 +174,11 @@ const waitSteps = {
   WaitForCreation(job, now) {
     const state = endpointIn(job, now)?.provisioningState;
     if (!state || state === 'Failed') throw new Refusal('Azure failed to create the private endpoint.', 'azure', 400);
+    return state === 'Succeeded';
+  },
+  async WaitForZoneGroup(job) {
+    const state = (await look(zoneGroupOf(job).path)).properties?.provisioningState;
+    if (!state || state === 'Failed') throw new Refusal('Azure failed to create the private DNS zone group.', 'azure', 400);
     return state === 'Succeeded';
   },
   WaitForDiscovery(job, now) {
@@ -155,7 +194,7 @@ const waitSteps = {
  * @param {Snapshot} now
  */
 export async function takeSteps(job, now) {
-  while (job.steps.length && waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
+  while (job.steps.length && await waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
   const request = requestSteps[job.steps[0]];
   if (!request) return false;
   await request(job, now);

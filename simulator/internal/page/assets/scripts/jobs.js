@@ -43,8 +43,9 @@ function otherJobs(...endpoints) {
 }
 
 /** @param {import('./store.js').Action} action @param {Row} r @returns {Job} */
-function newJob(action, { id, target, subnetId, connection, here }) {
-  return { id, action, target, subnetId, seen: { connection, here }, steps: ['Plan'], registration: '', registrations: '' };
+function newJob(action, { id, target, subnetId, created, connection, here }) {
+  const seen = { created, connection, here };
+  return { id, action, target, subnetId, seen, original: seen, steps: ['Plan'], registration: '', registrations: '' };
 }
 
 /** countJobs adds new jobs to the progress. @param {Job[]} added */
@@ -70,7 +71,10 @@ export async function act(action, rows) {
 
 /** retryJobs continues stopped re-creations with the definitions that they have kept. @param {Row[]} rows */
 export function retryJobs(rows) {
-  const added = rows.map((r) => ({ ...newJob('re-create', r), target: r.task?.target || '', definition: r.task?.definition, retried: true }));
+  const added = rows.map((r) => {
+    const job = newJob('re-create', r), { target, definition, original } = r.task || job;
+    return { ...job, target, definition, original, retried: true };
+  });
   countJobs(added);
   saveJobs([...otherJobs(...rows), ...added]);
 }

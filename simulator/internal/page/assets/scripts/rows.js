@@ -35,6 +35,8 @@ let shownTasks = null;
 let rows = [];
 /** @type {Map<string, Row>} */
 let byName = new Map(); // and by key
+/** @type {Map<string, unknown[]>} */
+let byNetwork = new Map(); // the private endpoints, by lower-case network ID
 
 /** endpoints returns the rows, most urgent first. */
 export function endpoints() {
@@ -69,6 +71,7 @@ export function endpoints() {
   for (const r of all) names.set(r.name, (names.get(r.name) || 0) + 1);
   for (const r of all) if (names.get(r.name) > 1) r.ref = r.id; // a name alone would be ambiguous
   byName = new Map(all.flatMap((r) => [[r.ref, r], [r.key, r]]));
+  byNetwork = Map.groupBy(s.privateEndpoints, (e) => networkOf(e.subnetId).toLowerCase());
   rows = all.sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone) || a.name.localeCompare(b.name));
   return rows;
 }
@@ -117,7 +120,7 @@ export const isPaused = (cluster) => ['PAUSING', 'PAUSED', 'RESUMING'].includes(
 /** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {Row} r */
 export const isBroken = (r) => r.tone === 'bad' && !['Cluster paused', 'Unreachable', 'Unfinished'].includes(r.word);
 
-/** obstacleOf returns why an endpoint could not be created and accepted now, or "". @param {Row} r */
+/** obstacleOf returns why an endpoint could not be connected to its target now, or "". @param {Row} r */
 export function obstacleOf({ cluster, group, target, location }) {
   if (!cluster || !group) {
     const exists = store.snapshot?.privateLinkServices.some((p) => [p.id, p.alias].some((name) => name.toLowerCase() === target.toLowerCase()));
@@ -128,11 +131,17 @@ export function obstacleOf({ cluster, group, target, location }) {
   return location && location !== regionOf(cluster) ? `It is not in the cluster’s region (${regionOf(cluster)}).` : '';
 }
 
+/** renewalObstacleOf is like obstacleOf for an endpoint that is deleted first, and then needs room in its network. @param {Row} r */
+export function renewalObstacleOf(r) {
+  const { full, most } = store.faults.settings?.endpointLimit || {}, present = byNetwork.get(networkOf(r.subnetId).toLowerCase())?.length || 0;
+  return obstacleOf(r) || (full || most && present > most ? 'Its virtual network is full.' : '');
+}
+
 /** repairable reports whether a broken endpoint can be kept, because its connection can still be approved. @param {Row} r */
 export const repairable = (r) => isBroken(r) && r.connection === 'Pending' && Boolean(r.group) && !obstacleOf(r);
 
 /** renewable reports whether an endpoint can be deleted and re-created. @param {Row} r */
-export const renewable = (r) => Boolean(r.provisioning) && !obstacleOf(r);
+export const renewable = (r) => Boolean(r.provisioning) && !renewalObstacleOf(r);
 
 /** clusterName returns a cluster's display name. @param {string | undefined} id */
 export function clusterName(id = '') {

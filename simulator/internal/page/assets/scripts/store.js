@@ -21,8 +21,10 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
  * @typedef {{works: boolean, reason?: string}} Judgment
  * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
  * @typedef {{body: unknown, zoneGroups: {path: string, body: unknown}[]}} Definition
+ * @typedef {{created?: string, connection: string, here?: Connection}} Seen
  * A Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
- * @typedef {{id: string, action: Action, target: string, subnetId: string, definition?: Definition, error?: string}} Task
+ * original is the endpoint as the user saw it before the first attempt.
+ * @typedef {{id: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, error?: string}} Task
  */
 
 export const store = {
