@@ -79,6 +79,9 @@ func TestCleanUpDeselectsWhatHasRecovered(t *testing.T) {
 		w.command("RejectConnection", "endpointId", w.endpointID(name))
 	}
 	b.sees("2 of 3 broken")
+	b.sees("rejected (not selected: unselected)")
+	b.until(`document.querySelector('#set1').indeterminate`)
+	b.shoot("clean-up-partly")
 	b.click("Delete ")
 	b.wantRemaining(w, "accepted,unselected")
 	b.quiet()

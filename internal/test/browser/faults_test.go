@@ -171,3 +171,14 @@ func TestIdleConnectionsOfAllClusters(t *testing.T) {
 	shown("Dropped 2 connections")
 	b.quiet()
 }
+
+func TestTimelineMarksRealTime(t *testing.T) {
+	t.Parallel()
+	w := newServedWorld(t)
+	b := open(t, w.page("#/faults"))
+	b.click("Take TiDB Cloud down")
+	b.verdict("TiDB Cloud is down")
+	b.click("Timeline")
+	b.sees("took TiDB Cloud down for 1 real minute")
+	b.quiet()
+}

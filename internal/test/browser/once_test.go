@@ -67,6 +67,7 @@ func TestDoubleClickActsOnce(t *testing.T) {
 	b.click("Drop the response")
 	b.clickAgain(".faults section:nth-of-type(2) .cards button", 1)
 	release()
+	b.until(`document.activeElement.matches('.faults section:nth-of-type(2) .cards button')`)
 	b.sees("+1 more")
 	if faults, deletions := w.sim.Faults(), w.deletions(); len(faults) != 2 || len(deletions) != 0 {
 		t.Errorf("got the faults %v and the deletions %q, want two faults and no deletion", faults, deletions)

@@ -1,6 +1,7 @@
 // Accepting an endpoint, and advancing the clock.
 import { call, command, Refusal, send } from './api.js';
 import { reread, say, store } from './store.js';
+import { find } from './rows.js';
 
 /** @typedef {import('./rows.js').Row} Row */
 
@@ -29,7 +30,23 @@ export async function skip(done) {
 /** accept registers an endpoint in TiDB Cloud, by default with its Azure IP address. @param {Row} r @param {string} [address] */
 export async function accept(r, address = r.address) {
   if (!r.cluster || !r.group) throw new Refusal(`${r.name} does not point to a TiDB Cloud cluster.`);
-  await patiently(() => send('POST', registrations({ clusterId: r.cluster?.id || '', nodeGroupId: r.group?.id || '' }), { endpointId: r.id, privateIpAddress: address }));
+  const request = patiently(() => send('POST', registrations({ clusterId: r.cluster?.id || '', nodeGroupId: r.group?.id || '' }), { endpointId: r.id, privateIpAddress: address }));
+  await confirmed(request, () => ['PENDING', 'ACTIVE'].includes(find(r.key)?.here?.state || ''));
+}
+
+/**
+ * confirmed waits for a request. A lost response is not an error if the store shows the request's effect.
+ * @param {Promise<unknown>} request
+ * @param {() => boolean} tookEffect
+ */
+export async function confirmed(request, tookEffect) {
+  try {
+    await request;
+  } catch (e) {
+    if (!(e instanceof Refusal) || e.status) throw e;
+    await reread();
+    if (!tookEffect()) throw e;
+  }
 }
 
 /**

@@ -2,7 +2,7 @@
 import { clouds } from './api.js';
 import { persons, store } from './store.js';
 import { span } from './time.js';
-import { clusterName, find, nameOf } from './rows.js';
+import { clusterName, find, many, nameOf } from './rows.js';
 
 /** milliseconds reads a duration as Go writes it, such as 1h2m3.5s. @param {string | undefined} text */
 function milliseconds(text = '') {
@@ -10,8 +10,15 @@ function milliseconds(text = '') {
   return [...text.matchAll(/([\d.]+)(h|ms|m|s|µs|ns)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * units[unit], 0);
 }
 
-/** forPeople formats how long a fault lasts in real time, such as "for 5 minutes". @param {string | undefined} text a simulated duration */
-const forPeople = (text) => text ? `for ${span(milliseconds(text) / persons(1000) * 1000).replace(/^1 min$/, '1 minute').replace(/min$/, 'minutes')}` : 'until stopped';
+/** @type {Record<string, string>} */
+const unitNames = { s: 'second', min: 'minute', h: 'hour', d: 'day' };
+
+/** forPeople formats how long a fault lasts, such as "for 5 real minutes". @param {string | undefined} text a simulated duration */
+function forPeople(text) {
+  if (!text) return 'until stopped';
+  const real = store.status?.pace ? 'real ' : ''; // a manual clock has no real time
+  return 'for ' + span(milliseconds(text) / persons(1000) * 1000).replace(/(\d+) (\w+)/g, (_, n, unit) => many(Number(n), real + unitNames[unit]));
+}
 
 /** kinds are the labels of the fault kinds. @type {Record<string, string>} */
 export const kinds = {

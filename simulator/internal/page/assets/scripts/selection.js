@@ -85,9 +85,11 @@ export function CleanUp({ at }) {
     <p class="cause">${rows.length ? html`${loss(rows)} The ${rows.length === 1 ? 'endpoint' : 'endpoints'} will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}
     ${rows.length > 0 && html`<${Removal} rows=${rows} more=${cancel()}/>`}
     <section><h3>Endpoints to include</h3><ul class="todo">${forgotten.map(([title], i) => {
-      const found = categories[i], n = found.filter((r) => picked.has(r.key)).length, whole = n > 0 && n === found.length;
+      const found = categories[i], included = found.filter((r) => picked.has(r.key)), n = included.length;
+      const whole = n > 0 && n === found.length, partly = n > 0 && !whole;
+      const names = partly ? `${namesOf(included)} (not selected: ${namesOf(found.filter((r) => !picked.has(r.key)))})` : namesOf(found);
       const toggle = () => selectRows(whole ? rows.filter((r) => !forgotten[i][1](r)) : [...rows, ...found]);
-      return html`<li key=${title}><input type="checkbox" id=${'set' + i} checked=${whole} disabled=${!found.length} onChange=${toggle}/>
-        <label for=${'set' + i}><b>${title}</b><span class="soft">${namesOf(found) || 'none'}</span></label><span class="soft">${n > 0 && !whole && `${n} of `}${found.length}</span></li>`;
+      return html`<li key=${title}><input type="checkbox" id=${'set' + i} checked=${whole} indeterminate=${partly} disabled=${!found.length} onChange=${toggle}/>
+        <label for=${'set' + i}><b>${title}</b><span class="soft">${names || 'none'}</span></label><span class="soft">${partly && `${n} of `}${found.length}</span></li>`;
     })}</ul></section>`;
 }

@@ -131,6 +131,7 @@ export function listen() {
     const another = last?.world !== store.status.world;
     if (another) {
       store.wasReset = store.live; // a restart ends the stream
+      if (store.message?.bad) store.message = null; // it is about the previous state
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
