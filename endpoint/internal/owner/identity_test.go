@@ -71,9 +71,9 @@ func TestIdentityAfter(t *testing.T) {
 		"nothing":                   {identityOf("absent unlisted"), Identity{}},
 		"working":                   {identityOf(""), working},
 		"a read that finds nothing": {identityOf("", "absent unlisted"), working},
-		"registration gone":         {identityOf("", "Rejected unlisted"), Identity{read: true, Subnet: subnet, Registered: true}},
+		"registration gone":         {identityOf("", "Rejected unlisted"), Identity{read: true, Subnet: subnet, Registered: true, dead: true}},
 		"only registered":           {identityOf("absent"), Identity{read: true, Registration: "r1", Registered: true}},
-		"dead":                      {identityOf("Rejected DISCOVERED"), Identity{read: true, Subnet: subnet, Registration: "r1", Discovered: true}},
+		"dead":                      {identityOf("Rejected DISCOVERED"), Identity{read: true, Subnet: subnet, Registration: "r1", Discovered: true, dead: true}},
 		"another service":           {identityOf("otherService unlisted"), Identity{read: true, Registered: true, Target: "/services/g2", approved: true}},
 		"service identified later":  {identityOf("Pending noServiceID", ""), working},
 	} {
