@@ -62,8 +62,8 @@ func (m moment) finish(t *testing.T, client *endpoint.Client) {
 // rejected returns the rejected endpoint that the release has not deleted yet, if there is one.
 func rejected(t *testing.T, sim *simulator.Simulator) (privatelink.PrivateEndpointID, bool) {
 	for _, e := range sim.Snapshot().PrivateEndpoints {
-		dead := e.ConnectionStatus == "Rejected" || e.ConnectionStatus == "Disconnected"
-		if name := path.Base(e.ID); dead && e.ProvisioningState == "Succeeded" && (name == "rejected" || name == "orders") {
+		taggable := e.ConnectionStatus == "Rejected" // Azure does not update a disconnected endpoint
+		if name := path.Base(e.ID); taggable && e.ProvisioningState == "Succeeded" && (name == "rejected" || name == "orders") {
 			id, err := privatelink.ParsePrivateEndpointID(e.ID)
 			check(t, err)
 			return id, true
