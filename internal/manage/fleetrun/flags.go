@@ -110,10 +110,7 @@ func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
 
 // otherCluster reports whether a cluster is known to differ from the cluster that --node-group refers to.
 func (r *Run) otherCluster(id string) bool {
-	cluster := r.options.shared(r.file).Cluster
-	if r.usesDefaultCluster() {
-		cluster = r.options.Defaults.Cluster
-	}
+	cluster := r.sharedCluster()
 	return cluster != "" && cluster != id
 }
 

@@ -96,10 +96,7 @@ func (o Options) spec(name string, s settings) (endpoint.Spec, error) {
 // scope returns where the run searches for endpoints to delete.
 func (r *Run) scope(listed []endpoint.Spec) prune.Scope {
 	o, d, s := r.options, r.options.Defaults, r.options.shared(r.file)
-	scope := prune.Scope{Listed: listed, DeleteListed: o.Delete, AllClusters: o.AllClusters, Cluster: s.Cluster, Clusters: r.file.Clusters}
-	if r.usesDefaultCluster() {
-		scope.Cluster = d.Cluster
-	}
+	scope := prune.Scope{Listed: listed, DeleteListed: o.Delete, AllClusters: o.AllClusters, Cluster: r.sharedCluster(), Clusters: r.file.Clusters}
 	subnet, _ := s.SubnetID(d, cmp.Or(s.Subnet, d.Subnet)) // it only helps to find the subscription and resource group
 	scope.ResourceGroup.SubscriptionID, scope.ResourceGroup.ResourceGroup = s.Placement(d, subnet)
 	if s.Subscription != "" {
