@@ -55,7 +55,7 @@ func (s *Server) Dial(ctx context.Context, to simulator.Destination) (net.Conn, 
 	if err != nil {
 		return nil, err
 	}
-	conn, err := db.listener.DialContext(ctx)
+	conn, err := db.listener.dial(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("sqlbackend: connect to the database of cluster %s: %w", to.ClusterID, err)
 	}

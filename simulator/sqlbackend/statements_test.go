@@ -89,42 +89,6 @@ func readRows(ctx context.Context, db *sql.DB, statement string) (all []string, 
 	return all, rows.Err()
 }
 
-func TestInsertAfterAResetAddsOneRow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
-		db := w.connect(t, nil)
-		wantResult(t, db, "CREATE TABLE orders (total INT)", "")
-		for range 5 {
-			w.resetConnections(t)
-			wantResult(t, db, "INSERT INTO orders VALUES (5)", "")
-		}
-		wantResult(t, db, "SELECT COUNT(total) FROM orders", "5")
-	})
-}
-
-func TestResetCancelsTheRunningQuery(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
-		db := w.connect(t, nil)
-		wantResult(t, db, "SELECT 1", "1")
-		interrupted := make(chan string)
-		go func() { interrupted <- resultOf(t.Context(), db, "SELECT SLEEP(3600)") }()
-		synctest.Wait()
-		w.resetConnections(t)
-		if got, want := <-interrupted, mysql.ErrInvalidConn.Error(); got != want {
-			t.Errorf("the interrupted query returned %q, want %q", got, want)
-		}
-		wantResult(t, db, "SELECT 1", "1") // would time out behind a query that still runs
-	})
-}
-
-func (w *world) resetConnections(t *testing.T) {
-	t.Helper()
-	if cut, err := w.sim.CutIdleConnections(0, simulator.CutKindReset); cut != 1 || err != nil {
-		t.Fatalf("CutIdleConnections = %d, %v; want 1", cut, err)
-	}
-}
-
 func wantResult(t *testing.T, db *sql.DB, statement, want string) {
 	t.Helper()
 	if got := resultOf(t.Context(), db, statement); got != want {

@@ -1,6 +1,7 @@
 package sqlbackend
 
 import (
+	"context"
 	"net"
 	"sync"
 
@@ -12,13 +13,23 @@ import (
 type tracked struct {
 	*bufconn.Listener
 	handlers sync.WaitGroup
+	accepted chan *trackedConn // passes the server's end to the call of dial that opened it
 
 	mu    sync.Mutex
 	conns map[*trackedConn]struct{}
 }
 
 func newTracked() *tracked {
-	return &tracked{Listener: bufconn.Listen(buffer), conns: map[*trackedConn]struct{}{}}
+	return &tracked{Listener: bufconn.Listen(buffer), accepted: make(chan *trackedConn), conns: map[*trackedConn]struct{}{}}
+}
+
+// dial returns the client's end of a new connection.
+func (l *tracked) dial(ctx context.Context) (net.Conn, error) {
+	conn, err := l.DialContext(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return clientConn{Conn: conn, server: <-l.accepted}, nil
 }
 
 func (l *tracked) Accept() (net.Conn, error) {
@@ -27,10 +38,12 @@ func (l *tracked) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	t := &trackedConn{Conn: conn, listener: l}
+	t.ctx, t.cancel = context.WithCancel(context.Background())
 	l.mu.Lock()
 	l.conns[t] = struct{}{}
 	l.mu.Unlock()
 	l.handlers.Add(1)
+	l.accepted <- t
 	return t, nil
 }
 
@@ -39,6 +52,7 @@ func (l *tracked) hangUp() {
 	l.mu.Lock()
 	for conn := range l.conns {
 		conn.Conn.Close()
+		conn.cancel()
 	}
 	l.mu.Unlock()
 	l.handlers.Wait()
@@ -50,6 +64,9 @@ type trackedConn struct {
 	net.Conn
 	listener *tracked
 	closed   sync.Once
+
+	ctx    context.Context // the context of the connection's statements
+	cancel context.CancelFunc
 }
 
 func (c *trackedConn) Close() error {
@@ -59,5 +76,16 @@ func (c *trackedConn) Close() error {
 		c.listener.mu.Unlock()
 		c.listener.handlers.Done()
 	})
+	return c.Conn.Close()
+}
+
+// clientConn is the client's end of a connection. Closing it cancels the running statement.
+type clientConn struct {
+	net.Conn
+	server *trackedConn
+}
+
+func (c clientConn) Close() error {
+	defer c.server.cancel()
 	return c.Conn.Close()
 }
