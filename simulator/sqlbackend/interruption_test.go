@@ -26,20 +26,27 @@ func TestInsertAfterAResetAddsOneRow(t *testing.T) {
 	})
 }
 
-func TestResetCancelsTheRunningQuery(t *testing.T) {
-	for _, query := range []string{"SELECT SLEEP(3600)", "INSERT INTO orders VALUES (1), (SLEEP(3600))"} {
-		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
-			db := w.connect(t, nil)
-			wantResult(t, db, "CREATE TABLE orders (total INT)", "")
-			interrupted := make(chan string)
-			go func() { interrupted <- resultOf(t.Context(), db, query) }()
-			synctest.Wait()
-			w.resetConnections(t)
-			if got, want := <-interrupted, mysql.ErrInvalidConn.Error(); got != want {
-				t.Errorf("%s returned %q, want %q", query, got, want)
-			}
-			wantResult(t, db, "SELECT COUNT(total) FROM orders", "0") // would time out behind a query that still runs
+func TestResetEndsSleepAndFinishesTheStatement(t *testing.T) {
+	const thousandRows = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000) "
+	for name, test := range map[string]struct{ statement, rows string }{
+		"read":     {"SELECT SLEEP(3600)", "0"},
+		"write":    {"INSERT INTO orders VALUES (1), (SLEEP(3600))", "2"},
+		"GROUP BY": {thousandRows + "SELECT i % 2 AS odd, SUM(SLEEP(3600)) FROM n GROUP BY odd", "0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, simulator.Options{Backend: newServer(t, nil).Dial})
+				db := w.connect(t, nil)
+				wantResult(t, db, "CREATE TABLE orders (total INT)", "")
+				interrupted := make(chan string)
+				go func() { interrupted <- resultOf(t.Context(), db, test.statement) }()
+				synctest.Wait()
+				w.resetConnections(t)
+				if got, want := <-interrupted, mysql.ErrInvalidConn.Error(); got != want {
+					t.Errorf("the interrupted statement returned %q, want %q", got, want)
+				}
+				wantResult(t, db, "SELECT COUNT(total) FROM orders", test.rows) // would time out behind a statement that still runs
+			})
 		})
 	}
 }
@@ -81,7 +88,7 @@ func TestPipelinedCommandDoesNotCancelAQuery(t *testing.T) {
 	})
 }
 
-func TestCloseCancelsTheRunningQuery(t *testing.T) {
+func TestCloseEndsSleep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := newServer(t, nil)
 		db := newWorld(t, simulator.Options{Backend: server.Dial}).connect(t, nil)

@@ -38,7 +38,7 @@ func (l *tracked) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	t := &trackedConn{Conn: conn, listener: l}
-	t.ctx, t.cancel = context.WithCancel(context.Background())
+	t.open, t.cancel = context.WithCancel(context.Background())
 	l.mu.Lock()
 	l.conns[t] = struct{}{}
 	l.mu.Unlock()
@@ -65,7 +65,7 @@ type trackedConn struct {
 	listener *tracked
 	closed   sync.Once
 
-	ctx    context.Context // the context of the connection's statements
+	open   context.Context // ends when the client or hangUp closes the connection
 	cancel context.CancelFunc
 }
 
@@ -79,7 +79,7 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// clientConn is the client's end of a connection. Closing it cancels the running statement.
+// clientConn is the client's end of a connection. Closing it ends a running [sleep].
 type clientConn struct {
 	net.Conn
 	server *trackedConn
