@@ -5,8 +5,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
+	"weak"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 )
@@ -17,6 +19,7 @@ func TestCompletion(t *testing.T) {
 	for line, want := range map[string]string{
 		"__complete con":                             "connect\tCreate",
 		"__complete connect --output ":               "yaml",
+		"__completeNoDesc connect --output ":         "yaml",
 		"__complete connection-string x --format my": "mysql-cli",
 		"__complete --simulator status con":          "connected\tActive",
 		"__complete --simulator plan x --cluster ":   "cluster-1\t1077",
@@ -29,6 +32,19 @@ func TestCompletion(t *testing.T) {
 		if r.code != exit.Done || !strings.Contains(r.out, want) {
 			t.Errorf("%q: %+v, want %q", line, r, want)
 		}
+	}
+}
+
+func TestFinishedCommandIsNotKeptInMemory(t *testing.T) {
+	t.Parallel()
+	m, out, _ := machineFor(nil, "")
+	if code := Run(t.Context(), []string{"connect", "--help"}, m); code != exit.Done {
+		t.Fatalf("exit code %d", code)
+	}
+	output := weak.Make(out)
+	runtime.GC()
+	if output.Value() != nil {
+		t.Error("the command's output is still reachable")
 	}
 }
 

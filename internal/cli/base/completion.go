@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/profiles"
@@ -41,16 +40,24 @@ func (a *App) offer(find func(ctx context.Context, s *session.Session) []string)
 	}
 }
 
-// offerNames registers completion for the command's --cluster and --subnet flags, if it has them.
+// completeFlag registers the completion of a flag, if the command has the flag and a shell asks for completions.
+// Cobra keeps each registration in a global map, which would keep every App of a test binary in memory.
+func (a *App) completeFlag(c *cobra.Command, flag string, complete cobra.CompletionFunc) {
+	if slices.Contains(a.args, cobra.ShellCompRequestCmd) || slices.Contains(a.args, cobra.ShellCompNoDescRequestCmd) {
+		_ = c.RegisterFlagCompletionFunc(flag, complete)
+	}
+}
+
+// Complete offers fixed values of a flag to shells.
+func (a *App) Complete(c *cobra.Command, flag string, values []string) {
+	a.completeFlag(c, flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// offerNames registers completion for the flags that name a cloud resource.
 func (a *App) offerNames(c *cobra.Command) {
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		switch f.Name {
-		case "cluster":
-			_ = c.RegisterFlagCompletionFunc(f.Name, a.offerClusters)
-		case "subnet":
-			_ = c.RegisterFlagCompletionFunc(f.Name, a.offerFlag(subnetNames))
-		}
-	})
+	a.completeFlag(c, "cluster", a.offerClusters)
+	a.completeFlag(c, "node-group", a.offerNodeGroups)
+	a.completeFlag(c, "subnet", a.offerFlag(subnetNames))
 }
 
 // offerFlag is like offer for a flag's value, which does not depend on the positional arguments.
