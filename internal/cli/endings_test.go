@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -45,11 +46,12 @@ func (e ending) sameResult(other ending) bool { return e.code == other.code && e
 // change nothing, so their runs can share a simulator.
 func TestEndedCommandsReportNoFalseSuccess(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, line := range []string{
 		"status -A", "status -A --broken", "status", "status $LEDGER", "clusters -A", "export -A", "export", "service --cluster billing",
 		"audit -A --interval -1s", "inspect orders", "plan new", "connection-string orders", "disconnect gone --no-azure --yes",
 	} {
-		t.Run(line, func(t *testing.T) {
+		cases.Add(line, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := newScript(t, simulator.Options{})
@@ -69,6 +71,7 @@ func TestEndedCommandsReportNoFalseSuccess(t *testing.T) {
 			})
 		})
 	}
+	cases.Run()
 }
 
 // wantTrueTimeouts lets each route after the failing one hang. The command must report the timeout, unless the
