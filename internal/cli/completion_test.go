@@ -5,11 +5,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
-	"weak"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
 )
 
@@ -35,16 +37,24 @@ func TestCompletion(t *testing.T) {
 	}
 }
 
-func TestFinishedCommandIsNotKeptInMemory(t *testing.T) {
+// Cobra never releases a registered completion, or the App that it refers to.
+func TestOrdinaryCommandRegistersNoCompletion(t *testing.T) {
 	t.Parallel()
-	m, out, _ := machineFor(nil, "")
-	if code := Run(t.Context(), []string{"connect", "--help"}, m); code != exit.Done {
+	var root *cobra.Command
+	m, _, _ := machineFor(nil, "")
+	code := base.Execute(t.Context(), []string{"connect", "--help"}, m, func(a *base.App) *cobra.Command {
+		root = newRoot(a)
+		return root
+	})
+	if code != exit.Done {
 		t.Fatalf("exit code %d", code)
 	}
-	output := weak.Make(out)
-	runtime.GC()
-	if output.Value() != nil {
-		t.Error("the command's output is still reachable")
+	for _, c := range root.Commands() {
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			if _, registered := c.GetFlagCompletionFunc(f.Name); registered {
+				t.Errorf("%s registered a completion for --%s", c.Name(), f.Name)
+			}
+		})
 	}
 }
 
