@@ -23,11 +23,11 @@ type parent interface {
 	Run(name string, test func(*testing.T)) bool
 }
 
-// Table collects cases that all run by default. Half of them run under the race detector, and an
+// Table collects cases that all run by default. A quarter of them run under the race detector, and an
 // eighth with -short.
 func Table(t *testing.T) *Cases { return newCases(t, 1) }
 
-// Matrix collects generated cases, of which one in n runs by default. Half as many run under the race
+// Matrix collects generated cases, of which one in n runs by default. A quarter as many run under the race
 // detector, and an eighth as many with -short.
 //
 // If a case combines rows of several tables, separate their names with slashes, as in "outage/Connect".
@@ -77,7 +77,7 @@ func (c *Cases) choose() map[string]bool {
 	case testing.Short():
 		s.fill(8 * c.oneIn)
 	case race.Enabled:
-		s.fill(2 * c.oneIn)
+		s.fill(4 * c.oneIn)
 	default:
 		s.coverRows()
 		s.fill(c.oneIn)

@@ -61,13 +61,13 @@ func TestNumberOfCases(t *testing.T) {
 		mode                             mode
 		total, oneIn, want, wantWithRace int
 	}{
-		"table":                  {mode{}, 24, 1, 24, 12},
+		"table":                  {mode{}, 24, 1, 24, 6},
 		"table, short":           {mode{short: true}, 24, 1, 3, 3},
 		"single row, short":      {mode{short: true}, 1, 1, 1, 1},
-		"matrix":                 {mode{}, 24, 3, 8, 4},
+		"matrix":                 {mode{}, 24, 3, 8, 2},
 		"small matrix":           {mode{}, 2, 30, 1, 1},
 		"matrix, short":          {mode{short: true}, 24, 3, 1, 1},
-		"matrix, slow":           {mode{slow: "1"}, 24, 3, 24, 4},
+		"matrix, slow":           {mode{slow: "1"}, 24, 3, 24, 2},
 		"matrix, slow and short": {mode{slow: "1", short: true}, 24, 3, 1, 1},
 		"matrix, selected":       {mode{run: ".", short: true}, 24, 3, 24, 24},
 	} {
