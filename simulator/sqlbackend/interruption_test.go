@@ -93,8 +93,12 @@ func TestCloseEndsSleep(t *testing.T) {
 		server := newServer(t, nil)
 		db := newWorld(t, simulator.Options{Backend: server.Dial}).connect(t, nil)
 		wantResult(t, db, "SELECT 1", "1")
-		go resultOf(t.Context(), db, "SELECT SLEEP(3600)")
+		result := make(chan string, 1)
+		go func() { result <- resultOf(t.Context(), db, "SELECT SLEEP(3600)") }()
 		synctest.Wait()
+		if len(result) > 0 {
+			t.Fatalf("the query returned %q before Close", <-result)
+		}
 		start := time.Now()
 		if err := server.Close(); err != nil || time.Since(start) != 0 {
 			t.Errorf("Close returned %v after %v, want nil at once", err, time.Since(start))
