@@ -187,7 +187,7 @@ func newCLI(server *world, variablesFile string) commandLine {
 			environment = append(environment, variable)
 		}
 	}
-	return commandLine{server, build(server.T, "./cmd/tidbprivatelink"), environment}
+	return commandLine{server, commandPath(server.T, "tidbprivatelink"), environment}
 }
 
 type commandResult struct {

@@ -77,7 +77,8 @@ func TestWorldIsKept(t *testing.T) {
 
 	folder := t.TempDir()
 	saved := filepath.Join(folder, "privatelinksim.json")
-	b.run(browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow).WithDownloadPath(folder))
+	allow := browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow)
+	b.run(allow.WithDownloadPath(folder).WithBrowserContextID(chromedp.FromContext(b.ctx).BrowserContextID))
 	b.click("Save")
 	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		if info, err := os.Stat(saved); err == nil && info.Size() > 0 {

@@ -7,4 +7,4 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhome"
 )
 
-func TestMain(m *testing.M) { os.Exit(testhome.Run(m)) }
+func TestMain(m *testing.M) { os.Exit(withBrowsers(func() int { return testhome.Run(m) })) }

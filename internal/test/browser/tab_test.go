@@ -44,14 +44,11 @@ const screenshotsVariable = "TIDBPRIVATELINK_SCREENSHOTS"
 // patience is how long a test waits for the page.
 const patience = 3 * time.Minute
 
-// browsers bounds how many browsers run at once.
-var browsers = make(chan struct{}, 2)
-
-// tab is a tab of a browser of its own.
+// tab is a browser tab that shares no state with other tests.
 type tab struct {
 	*testing.T
 	ctx context.Context
-	// close ends the browser, so that a test can open another one.
+	// close closes the tab, so that a test can open another one.
 	close func()
 
 	mu      sync.Mutex
@@ -69,26 +66,11 @@ func requireChromium(t *testing.T) string {
 	return path
 }
 
-// open opens a URL in a new browser. It is skipped where there is none.
+// open opens a URL in a new tab. It skips the test if no browser is installed.
 func open(t *testing.T, address string) *tab {
 	t.Helper()
-	path := requireChromium(t)
-	browsers <- struct{}{}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience),
-		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true), chromedp.Flag("disable-quic", true),
-		chromedp.Flag("allow-insecure-localhost", true),                                                       // privatelinksim has its own CA
-		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true)) // it asks no other host
-	allocator, end := chromedp.NewExecAllocator(context.Background(), options...)
-	ctx, cancel := chromedp.NewContext(allocator)
-	ctx, stop := context.WithTimeout(ctx, 3*patience)
-	b := &tab{T: t, ctx: ctx}
-	b.close = sync.OnceFunc(func() {
-		stop()
-		cancel()
-		end()
-		<-browsers
-	})
-	t.Cleanup(b.close)
+	ctx, release := borrowTab(t)
+	b := &tab{T: t, ctx: ctx, close: release}
 	home, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
@@ -111,12 +93,12 @@ func open(t *testing.T, address string) *tab {
 			b.wrong = append(b.wrong, e.ExceptionDetails.Error())
 		}
 	})
-	if err := chromedp.Run(ctx); err != nil { // starts the browser, for as long as ctx lives
-		t.Fatalf("start %s: %v", path, err)
+	if err := chromedp.Run(ctx); err != nil { // the tab stays open for as long as ctx lives
+		t.Fatalf("open a tab: %v", err)
 	}
 	b.watchFrame()
 	b.run(network.Enable(), log.Enable(), emulation.SetDeviceMetricsOverride(1280, 900, 1, false), chromedp.Navigate(address))
-	t.Cleanup(func() { // before the browser ends
+	t.Cleanup(func() { // before the tab closes
 		if t.Failed() {
 			b.shoot(strings.ReplaceAll(t.Name(), "/", "-") + "-failed")
 		}
