@@ -32,6 +32,7 @@ func startServer(t *testing.T, file, address string, flags ...string) *server {
 	var said bytes.Buffer
 	s := &server{address: address, ended: make(chan struct{}), process: exec.Command("temporal", "server", "start-dev",
 		"--headless", "--log-level", "error", "--ip", host, "--port", port, "--db-filename", file)}
+	s.process.Args = append(s.process.Args, "--sqlite-pragma", "synchronous=off") // the file need not survive a power failure
 	s.process.Args = append(s.process.Args, flags...)
 	s.process.Env = append(os.Environ(), "TEMPORAL_VERSION_CHECK_DISABLED=1") // it would ask the Internet
 	s.process.Env = append(s.process.Env, "GOMAXPROCS=1")
