@@ -45,6 +45,7 @@ func (e ending) sameResult(other ending) bool { return e.code == other.code && e
 // TestEndedCommandsReportNoFalseSuccess lets each route of a command hang until a signal or the timeout. The commands
 // change nothing, so their runs can share a simulator.
 func TestEndedCommandsReportNoFalseSuccess(t *testing.T) {
+	testsize.SkipIfShort(t)
 	t.Parallel()
 	cases := testsize.Table(t)
 	for _, line := range []string{
