@@ -174,8 +174,8 @@ type commandLine struct {
 	environment []string
 }
 
-// newCLI builds the CLI. It passes on the server's credentials and URLs, but not its default cluster
-// and subnet, and none of the user's variables.
+// newCLI returns a runner for the CLI. It passes on the server's credentials and URLs, but not its default
+// cluster and subnet, and none of the user's variables.
 func newCLI(server *world, variablesFile string) commandLine {
 	text, err := os.ReadFile(variablesFile)
 	server.must(err)

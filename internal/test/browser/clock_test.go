@@ -78,7 +78,7 @@ func TestWorldIsKept(t *testing.T) {
 	folder := t.TempDir()
 	saved := filepath.Join(folder, "privatelinksim.json")
 	allow := browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow)
-	b.run(allow.WithDownloadPath(folder).WithBrowserContextID(chromedp.FromContext(b.ctx).BrowserContextID))
+	b.run(allow.WithDownloadPath(folder).WithBrowserContextID(b.browserContext))
 	b.click("Save")
 	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		if info, err := os.Stat(saved); err == nil && info.Size() > 0 {

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
 )
 
@@ -12,53 +14,76 @@ import (
 // so the tests take turns. Its capacity limits how many tests use a browser at once.
 var idleBrowsers = make(chan *process, 2)
 
-// process is a Chromium process, which starts on first use.
+// process is a Chromium process. It starts on first use, and again after it has ended.
 type process struct {
-	ctx  context.Context // nil until it has started
+	ctx  context.Context // nil until the first start, and canceled when the process ends
 	stop func()
 }
 
 // withBrowsers fills the pool, calls run, and stops the processes.
 func withBrowsers(run func() int) int {
-	processes := make([]process, cap(idleBrowsers))
-	for i := range processes {
-		idleBrowsers <- &processes[i]
+	for range cap(idleBrowsers) {
+		p := &process{stop: func() {}}
+		defer func() { p.stop() }()
+		idleBrowsers <- p
 	}
-	code := run()
-	for _, p := range processes {
-		if p.ctx != nil {
-			p.stop()
-		}
-	}
-	return code
+	return run()
 }
 
-// borrowTab waits for an idle browser, and returns the chromedp context of a new tab. The tab has its own
-// storage, cache and connections. The release function closes it, and also runs at the end of the test.
-func borrowTab(t *testing.T) (ctx context.Context, release func()) {
+// newTab waits for an idle browser, and opens an empty tab that has its own storage, cache and connections.
+func newTab(t *testing.T) *tab {
 	t.Helper()
 	path := requireChromium(t)
 	p := <-idleBrowsers
-	if err := p.start(path); err != nil {
+	browserContext, id, err := p.createTab(path)
+	if err != nil {
+		p.stop()
 		idleBrowsers <- p
-		t.Fatalf("start %s: %v", path, err)
+		t.Fatalf("open a tab in %s: %v", path, err)
 	}
-	ctx, closeTab := chromedp.NewContext(p.ctx, chromedp.WithNewBrowserContext())
+	ctx, detach := chromedp.NewContext(p.ctx, chromedp.WithTargetID(id))
 	ctx, cancel := context.WithTimeout(ctx, 3*patience)
-	release = sync.OnceFunc(func() {
-		closeTab()
+	b := &tab{T: t, ctx: ctx, browserContext: browserContext}
+	b.close = sync.OnceFunc(func() {
+		detach()
 		cancel()
+		if p.do(target.DisposeBrowserContext(browserContext).Do) != nil {
+			p.stop() // the page must not outlive its test
+		}
 		idleBrowsers <- p
 	})
-	t.Cleanup(release)
-	return ctx, release
+	t.Cleanup(b.close)
+	return b
+}
+
+// createTab creates a browser context and a tab in it. chromedp.WithNewBrowserContext would work only
+// with the headless shell, because a full Chromium needs a new window for the tab.
+func (p *process) createTab(path string) (browserContext cdp.BrowserContextID, id target.ID, err error) {
+	if err := p.start(path); err != nil {
+		return "", "", err
+	}
+	err = p.do(func(ctx context.Context) (err error) {
+		if browserContext, err = target.CreateBrowserContext().Do(ctx); err == nil {
+			id, err = target.CreateTarget("about:blank").WithBrowserContextID(browserContext).WithNewWindow(true).Do(ctx)
+		}
+		return err
+	})
+	return browserContext, id, err
+}
+
+// do sends commands to the browser instead of a tab.
+func (p *process) do(commands func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	defer cancel()
+	return commands(cdp.WithExecutor(ctx, chromedp.FromContext(ctx).Browser))
 }
 
 // start starts the process, unless it is running.
 func (p *process) start(path string) error {
-	if p.ctx != nil {
+	if p.ctx != nil && p.ctx.Err() == nil {
 		return nil
 	}
+	p.stop() // removes the files of a process that has crashed
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience),
 		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true),
@@ -68,11 +93,41 @@ func (p *process) start(path string) error {
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-quic", true),
 	)
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
-	ctx, _ := chromedp.NewContext(allocator) // stop cancels it
-	if err := chromedp.Run(ctx); err != nil {
-		stop()
-		return err
+	p.ctx, _ = chromedp.NewContext(allocator) // stop cancels it
+	p.stop = stop
+	return chromedp.Run(p.ctx)
+}
+
+func TestTabsShareNoStorage(t *testing.T) {
+	t.Parallel()
+	page := newWorld(t, nil).page("#/")
+	for range cap(idleBrowsers) + 1 { // at least two tabs use the same browser
+		b := open(t, page)
+		var stored int
+		if b.eval(`localStorage.visits = Number(localStorage.visits ?? 0) + 1`, &stored); stored != 1 {
+			t.Errorf("got %d visits in the tab's storage, want 1", stored)
+		}
+		b.close()
 	}
-	p.ctx, p.stop = ctx, stop
-	return nil
+}
+
+func TestCrashedBrowserIsReplaced(t *testing.T) {
+	t.Parallel()
+	path := requireChromium(t)
+	p := <-idleBrowsers
+	defer func() { idleBrowsers <- p }()
+	if err := p.start(path); err != nil {
+		t.Fatal(err)
+	}
+	if err := chromedp.FromContext(p.ctx).Browser.Process().Kill(); err != nil {
+		t.Fatal(err)
+	}
+	<-p.ctx.Done()
+	browserContext, _, err := p.createTab(path)
+	if err != nil {
+		t.Fatalf("open a tab after the crash: %v", err)
+	}
+	if err := p.do(target.DisposeBrowserContext(browserContext).Do); err != nil {
+		t.Error(err)
+	}
 }

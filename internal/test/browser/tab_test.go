@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/log"
@@ -47,7 +48,8 @@ const patience = 3 * time.Minute
 // tab is a browser tab that shares no state with other tests.
 type tab struct {
 	*testing.T
-	ctx context.Context
+	ctx            context.Context
+	browserContext cdp.BrowserContextID
 	// close closes the tab, so that a test can open another one.
 	close func()
 
@@ -69,8 +71,8 @@ func requireChromium(t *testing.T) string {
 // open opens a URL in a new tab. It skips the test if no browser is installed.
 func open(t *testing.T, address string) *tab {
 	t.Helper()
-	ctx, release := borrowTab(t)
-	b := &tab{T: t, ctx: ctx, close: release}
+	b := newTab(t)
+	ctx := b.ctx
 	home, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +96,7 @@ func open(t *testing.T, address string) *tab {
 		}
 	})
 	if err := chromedp.Run(ctx); err != nil { // the tab stays open for as long as ctx lives
-		t.Fatalf("open a tab: %v", err)
+		t.Fatalf("attach to the tab: %v", err)
 	}
 	b.watchFrame()
 	b.run(network.Enable(), log.Enable(), emulation.SetDeviceMetricsOverride(1280, 900, 1, false), chromedp.Navigate(address))
