@@ -43,11 +43,14 @@ func script(files map[string][]byte) []byte {
 	return append([]byte(head), joined.Bytes()...)
 }
 
-// styles joins the styles in the order of their names: base.css comes first.
+var styleComment = regexp.MustCompile(`(?m)^/\*[^*\n]*\*/\n`)
+
+// styles joins the styles in the order of their names, so that base.css comes first. It removes the
+// comments that fill a line.
 func styles(files map[string][]byte) []byte {
 	var joined []byte
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		joined = append(joined, files[name]...)
 	}
-	return joined
+	return styleComment.ReplaceAll(joined, nil)
 }

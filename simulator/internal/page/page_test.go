@@ -140,3 +140,14 @@ func TestHandler(t *testing.T) {
 		}
 	}
 }
+
+func TestStylesLoseOnlyTheirCommentLines(t *testing.T) {
+	t.Parallel()
+	got := styles(map[string][]byte{
+		"list.css": []byte("/* first */ b { order: 2; } /* second */\n"),
+		"base.css": []byte("/* Links */\na { order: 1; }\n"),
+	})
+	if want := "a { order: 1; }\n/* first */ b { order: 2; } /* second */\n"; string(got) != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
