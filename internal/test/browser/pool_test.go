@@ -10,8 +10,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// idleBrowsers is the pool of Chromium processes. Starting Chromium costs as much as a typical test,
-// so the tests take turns. Its capacity limits how many tests use a browser at once.
+// idleBrowsers is the pool of Chromium processes. The tests reuse them, because a start is slow.
+// The pool's capacity limits how many tests use a browser at once.
 var idleBrowsers = make(chan *process, 2)
 
 // process is a Chromium process. It starts on first use, and again after it has ended.
@@ -24,7 +24,7 @@ type process struct {
 func withBrowsers(run func() int) int {
 	for range cap(idleBrowsers) {
 		p := &process{stop: func() {}}
-		defer func() { p.stop() }()
+		defer func() { p.stop() }() // start replaces p.stop
 		idleBrowsers <- p
 	}
 	return run()

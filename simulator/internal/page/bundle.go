@@ -46,7 +46,7 @@ func script(files map[string][]byte) []byte {
 var styleComment = regexp.MustCompile(`(?m)^/\*[^*\n]*\*/\n`)
 
 // styles joins the styles in the order of their names, so that base.css comes first. It removes the
-// comments that fill a line.
+// lines that contain only a comment.
 func styles(files map[string][]byte) []byte {
 	var joined []byte
 	for _, name := range slices.Sorted(maps.Keys(files)) {
