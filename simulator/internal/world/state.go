@@ -158,7 +158,7 @@ func (s *State) route(now time.Time, r *kernel.Request) kernel.Reply {
 
 // NeedsChallenge reports whether TiDB Cloud would respond to a request only with a new nonce.
 func (s *State) NeedsChallenge(now time.Time, r *kernel.Request) bool {
-	return r.As == "" && !s.tidb.HasFreshNonce(now, r.Authorization)
+	return CloudOf(r.Path) == kernel.TiDBCloud && r.As == "" && !s.tidb.HasFreshNonce(now, r.Authorization)
 }
 
 // ValidatesOnly reports whether a request asks TiDB Cloud only for a validation.
