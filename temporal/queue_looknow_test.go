@@ -7,7 +7,7 @@ import (
 
 // Remove has spared another team's endpoint, and the member stays with a mismatch. That team later
 // re-creates its endpoint at another address, which happens to match the member's spec. The operator then
-// runs restartFleet, for example to change the task queue. Nothing is deleted.
+// calls Restart, for example to change the task queue. Nothing is deleted.
 func TestRestartFleetDoesNotRepeatARejectedRemoval(t *testing.T) {
 	t.Parallel()
 	bothWays(t, "LookNow", func(t *testing.T, lookNow bool) {

@@ -51,7 +51,7 @@ func retriedRemoval(t *testing.T, lost bool, lag time.Duration) *drivenFleet {
 	return d
 }
 
-// A repeated removal deletes the private endpoint in a step whose result is lost. Then restartFleet checks
+// A repeated removal deletes the private endpoint in a step whose result is lost. Then Restart checks
 // all endpoints. The fleet finishes the removal, or its error names the registration that remains.
 func TestCheckOfAllAfterALostRetryOfARemoval(t *testing.T) {
 	t.Parallel()
@@ -173,7 +173,7 @@ func TestCheckOfAllKeepsOnlyLostLooks(t *testing.T) {
 	}
 }
 
-// A LookNow follows a lost step, and restartFleet replaces it. The state of an earlier release does not
+// A LookNow follows a lost step, and Restart replaces it. The state of an earlier release does not
 // show whether the step took the LookNow, so the removal is repeated.
 func TestRestartWithALookAfterALostStep(t *testing.T) {
 	t.Parallel()

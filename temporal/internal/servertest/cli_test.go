@@ -24,7 +24,7 @@ func (w *world) documented(name string, replacements ...string) []string {
 }
 
 // An operator who has only the Temporal CLI reads the status and follows its advice. After the workflow has
-// closed, the query fails, and the advised Set restores the fleet.
+// closed, the query fails, and the advised Restart restores the fleet.
 func TestOperatorFollowsTheStatus(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, quick())
@@ -58,9 +58,10 @@ func TestOperatorFollowsTheStatus(t *testing.T) {
 		t.Errorf("got %v and the output %q, want a rejected query", err, out)
 	}
 	status, err := w.fleets.Status(ctx, key)
-	if want := "(call Set with the Go client to restart the workflow)"; err != nil || !strings.Contains(status.String(), want) {
+	if want := "(call Restart with the Go client to restart the workflow)"; err != nil || !strings.Contains(status.String(), want) {
 		t.Errorf("got %v and the status %q, want %q", err, status, want)
 	}
-	w.must(w.fleets.Set(ctx, key))
+	w.starter(ctx, "restart")
+	w.until(ctx, func(s temporal.Status) bool { return s.Ended == "" })
 	w.has(ctx, key, specs[1].EndpointID.Name)
 }

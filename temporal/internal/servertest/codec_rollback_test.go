@@ -74,7 +74,7 @@ func TestCodecRollbackThatHidesACallFailsTheRestart(t *testing.T) {
 	// The other is to restore the codec.
 	stop()
 	w.deploy(compressing())
-	w.must(restartFleet(ctx, w.fleets, key))
+	w.must(w.restartAndResume(ctx, key))
 	w.until(ctx, ready(2))
 	w.has(ctx, key, "tidb-2", "tidb-3")
 	if w.check(3); w.writes() != writes {

@@ -37,7 +37,7 @@ func TestRestartAfterAManualStartWithACodec(t *testing.T) {
 	w.until(ctx, ready(0))
 	w.terminate(ctx, key)
 	w.matches(ctx, "ExecutionStatus = 'Terminated'", 2)
-	w.must(restartFleet(ctx, w.fleets, key))
+	w.must(w.restartAndResume(ctx, key))
 	w.has(ctx, key, "tidb-0")
 }
 
@@ -56,7 +56,7 @@ func TestRestartAfterAManualStartWithAnUnusualKey(t *testing.T) {
 		w.startByHand(ctx, w.temporal, key, temporal.Input{Config: temporal.Config{Key: key}})
 		w.terminate(ctx, key)
 		w.matches(ctx, "ExecutionStatus = 'Terminated'", 2*(i+1))
-		w.must(restartFleet(ctx, w.fleets, key))
+		w.must(w.restartAndResume(ctx, key))
 		w.has(ctx, key, "tidb-0")
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
-// These tests run procedures from docs/fleets/temporal-operations.md and temporal-upgrades.md.
+// These tests run procedures from docs/fleets/temporal-operations.md.
 
 // must stops the test on an error.
 func (w *world) must(err error) {
@@ -35,6 +35,14 @@ func (w *world) must(err error) {
 func (w *world) terminate(ctx context.Context, key string) {
 	w.t.Helper()
 	w.run(ctx, strings.Fields("temporal workflow terminate --reason moved --workflow-id "+temporal.WorkflowID(key)))
+}
+
+// restartAndResume restarts a closed workflow whose fleet may be paused.
+func (w *world) restartAndResume(ctx context.Context, key string) error {
+	if err := w.fleets.Restart(ctx, key); err != nil {
+		return err
+	}
+	return w.fleets.Resume(ctx, key)
 }
 
 // explains repeats a call with a timeout of two seconds until its error contains want. A busy
@@ -81,7 +89,7 @@ func TestChangeTaskQueue(t *testing.T) {
 	stop()
 	w.hereOn("new", worker.DeploymentOptions{})
 	w.fleets = temporal.NewClient(w.temporal, "new", nil)
-	w.must(restartFleet(ctx, w.fleets, key))
+	w.must(w.restartAndResume(ctx, key))
 	status := w.until(ctx, func(s temporal.Status) bool { return ready(2)(s) && s.Steps > steps })
 	if w.writes() != before || status.Config.Pace != quick().Pace {
 		t.Errorf("%d writes, %+v", w.writes()-before, status)
@@ -114,9 +122,8 @@ func TestNoKeyIsBlocked(t *testing.T) {
 	if status, err := w.fleets.Status(ctx, key); err != nil || status.Ended != "Terminated" {
 		t.Errorf("%+v, %v", status, err)
 	}
-	if err := w.fleets.Set(ctx, key, specs...); err != nil {
-		t.Fatal(err)
-	}
+	w.must(w.fleets.Restart(ctx, key))
+	w.must(w.fleets.Set(ctx, key, specs...))
 	w.until(ctx, ready(1))
 }
 

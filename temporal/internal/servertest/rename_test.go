@@ -90,7 +90,7 @@ func TestRenameRejectsAFailedMember(t *testing.T) {
 		t.Errorf("got %v, want an error about the failed member", err)
 	}
 	var notFound *serviceerror.NotFound
-	if err := restartFleet(ctx, w.fleets, "new"); !errors.As(err, &notFound) {
+	if err := w.fleets.Restart(ctx, "new"); !errors.As(err, &notFound) {
 		t.Errorf("restarting a fleet without a history returns %v, want NotFound", err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
-// TestWorkerVersioning upgrades workers as docs/fleets/temporal-upgrades.md describes: from unversioned
+// TestWorkerVersioning upgrades workers as docs/fleets/temporal-operations.md describes: from unversioned
 // workers to version 1, then to version 2, and back.
 func TestWorkerVersioning(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,60 @@
+package servertest
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/temporal"
+)
+
+// A portal creates a client for each request. The first of its calls starts the workflow.
+func TestConcurrentSets(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	defer cancel()
+	w.sealed.Store(true) // the test does not have to connect the endpoints
+	w.here()
+	specs := w.specs(1, 100)
+	problems := make([]error, len(specs))
+	var calls sync.WaitGroup
+	for i, spec := range specs {
+		calls.Go(func() { problems[i] = temporal.NewClient(w.temporal, queue, nil).Set(ctx, key, spec) })
+	}
+	calls.Wait()
+	w.must(errors.Join(problems...))
+	w.counts(ctx, len(specs))
+}
+
+// Large calls that have timed out reach a worker together. The workflow survives them, and Members returns all
+// endpoints whether it is running or closed.
+func TestLargeCallsWaitForAWorker(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
+	defer cancel()
+	w.sealed.Store(true)
+	specs := w.specs(1, 2100)
+	for range 6 {
+		w.explains(ctx, "no worker is polling", func(ctx context.Context) error { return w.fleets.Set(ctx, key, specs...) })
+	}
+	w.here()
+	if status := w.until(ctx, func(s temporal.Status) bool { return s.Pending > 0 || s.Ended != "" }); status.Ended != "" {
+		t.Fatal(status)
+	}
+	w.must(w.fleets.Set(ctx, key, specs...))
+	w.counts(ctx, len(specs))
+	w.terminate(ctx, key)
+	w.counts(ctx, len(specs))
+}
+
+// counts checks how many members the fleet has.
+func (w *world) counts(ctx context.Context, want int) {
+	w.t.Helper()
+	if members, err := w.fleets.Members(ctx, key, nil); err != nil || len(members) != want {
+		w.t.Errorf("got %d members and the error %v, want %d", len(members), err, want)
+	}
+}
