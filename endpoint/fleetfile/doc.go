@@ -1,14 +1,14 @@
 // Package fleetfile reads, plans, applies and exports fleet files, as the fleet and export commands do.
-// A fleet file is a YAML or JSON list of private endpoints. If it has a name, Azure tags record which
-// endpoints it owns, so that the endpoints that it no longer lists can be pruned without a state file.
+// A fleet file is a YAML or JSON list of private endpoints. If it has a name, the endpoints that it creates
+// get the owner "fleetfile/NAME", so that those it no longer lists can be pruned without a state file.
 //
 // Call [Read], then [NewPlan], then [Plan.Apply]. The package reads no environment variables or profiles,
 // so every entry needs a cluster and a subnet, set either in the entry or in the file's defaults.
 //
 // Deletions follow these rules:
 //
-//   - A fleet deletes only endpoints that have its tags, in clusters that its file uses.
-//   - It deletes only the endpoints that its plan showed, and checks their tags again first.
+//   - A fleet deletes only endpoints that it owns, in clusters that its file uses.
+//   - It deletes only the endpoints that its plan showed, and checks their owner again first.
 //   - Pruning comes last, and runs only if every listed endpoint is connected.
 //   - Pruning deletes at most half of the fleet, or [PlanOptions].MaxDeletions.
 //

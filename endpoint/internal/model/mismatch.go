@@ -21,7 +21,7 @@ func (v Verdict) MismatchFor(caller Caller, op string, e EndpointSnapshot, owned
 		remedy = v.OfService[n-1].remedy // the target, or else the region, explains the other differences
 	}
 	switch lostItsCluster := !e.Alive() && !v.Targets; {
-	case caller.hasClient():
+	case caller.HasClient():
 	case owned && lostItsCluster: // without the record, a removal would fail the ownership check
 		remedy = RemedyCheckTarget + ". If the endpoint's cluster was deleted or re-created, " + caller.reconnection()
 	case !owned && e.Alive():

@@ -17,3 +17,9 @@ func (s EndpointSnapshot) TagObstacle() (cause, remedy string) {
 	}
 	return "tags are not updated while the provisioning state is " + string(s.ProvisioningState), remedy
 }
+
+// RejectsTags reports whether no wait lets the client update the endpoint's tags. Azure does not update a
+// Disconnected endpoint (reported).
+func (s EndpointSnapshot) RejectsTags() bool {
+	return s.ProvisioningFailed() || s.ConnectionStatus == privatelink.ConnectionStatusDisconnected
+}

@@ -21,7 +21,7 @@ func detailsOf(e endpoint.Listed) detailsView {
 	if subnet == "" {
 		return detailsView{}
 	}
-	view := detailsView{subnet, ownertag.Value(e.Tags, ownertag.Fleet), map[string]string{}}
+	view := detailsView{subnet, e.Endpoint.Snapshot().Owner, map[string]string{}}
 	maps.Copy(view.Tags, ownertag.Without(e.Tags))
 	return view
 }

@@ -62,10 +62,11 @@ func tagChanges(before, after map[string]string) (changes []TagChange) {
 }
 
 func (c TagChange) String() string {
-	label, old := "tag "+c.Name, strconv.Quote(c.Old)
+	label := "tag " + c.Name
 	if strings.EqualFold(c.Name, ownertag.Fleet) {
-		label = "owner"
+		label, c.Old, c.New = "owner", ownertag.Named(c.Old), ownertag.Named(c.New)
 	}
+	old := strconv.Quote(c.Old)
 	if c.Added {
 		old = "(none)"
 	}
