@@ -2,6 +2,7 @@ package locate
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -47,7 +48,8 @@ func (n Names) Shortest(d Defaults, w Properties, listed []endpoint.Connection, 
 	}
 	same := func(c endpoint.Connection) bool { return strings.EqualFold(failure.LastSegment(c.EndpointID), name) }
 	i := slices.IndexFunc(listed, same)
-	if unique := i >= 0 && !slices.ContainsFunc(listed[i+1:], same); err != nil && unique && n.Selects(id) {
+	searches := errors.As(err, new(*UnnamedError))
+	if unique := i >= 0 && !slices.ContainsFunc(listed[i+1:], same); searches && unique && n.Selects(id) {
 		return name // a search finds it
 	}
 	return id
