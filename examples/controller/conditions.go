@@ -72,7 +72,7 @@ func needsAnotherSpec(err error) bool {
 }
 
 // withoutRename replaces the remedy of a mismatch if the object has a working endpoint. The library advises
-// another endpoint name, which an object gets only by being renamed.
+// another endpoint name, which an object gets only by being renamed. That would delete its endpoint.
 func withoutRename(object *PrivateEndpoint, e endpoint.EndpointSnapshot, err error) error {
 	var failure *endpoint.Error
 	works := object.Status.EndpointID != "" && e.ConnectionStatus == privatelink.ConnectionStatusApproved

@@ -2,6 +2,7 @@ package fleet_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
@@ -88,6 +89,38 @@ func TestReadErrorOfAFirstReadEndsWithTheFailure(t *testing.T) {
 				fleet.LookNow()
 				if m := settleMember(t, w.Client, &fleet); !errors.Is(m.Err, test.want) || m.Endpoint.ReadError != test.unread {
 					t.Errorf("got %v and the read error %q, want %v and %q", m.Err, m.Endpoint.ReadError, test.want, test.unread)
+				}
+			})
+		})
+	}
+}
+
+func TestFailedMemberHasTheSameStateAfterSaving(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		region string // of the subnet
+		want   endpoint.State
+	}{
+		"denied creation":                 {want: endpoint.StateAbsent},
+		"spec that the preflight rejects": {"japaneast", endpoint.StateUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				w := fixture.New(t, fixture.Options{})
+				subnet, err := privatelink.ParseSubnetID(w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "other", Location: test.region}))
+				fixture.Check(t, err)
+				w.Spec.SubnetID = subnet
+				fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodPut, Status: http.StatusForbidden, Times: -1}))
+				var fleet, loaded endpoint.Fleet
+				fixture.Check(t, fleet.Set(w.Spec))
+				before := settleMember(t, w.Client, &fleet).Endpoint
+				saved, err := json.Marshal(fleet)
+				fixture.Check(t, err)
+				fixture.Check(t, json.Unmarshal(saved, &loaded))
+				after := loaded.Members()[0].Endpoint
+				if state := endpoint.StateOf(endpoint.ServiceSnapshot{}, after); after != before || state != test.want {
+					t.Errorf("got %s with %+v after loading, want %s with %+v", state, after, test.want, before)
 				}
 			})
 		})

@@ -65,8 +65,8 @@ func TestDeleteKeepsASuccessorUntilRefresh(t *testing.T) {
 				ep := obtain(t, w)
 				time.Sleep(time.Hour)
 				w.Connect(t)
-				if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
-					t.Errorf("got the error %v, want ErrMismatch", err)
+				if err := ep.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "read it with Endpoint.Refresh") {
+					t.Errorf("got the error %v, want ErrMismatch with the advice to refresh", err)
 				}
 				w.WantConnected(t)
 

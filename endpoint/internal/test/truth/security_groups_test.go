@@ -114,3 +114,20 @@ func TestDeletionIgnoresSecurityGroups(t *testing.T) {
 		})
 	}
 }
+
+func TestInspectFailsForAnEndpointOutsideItsSecurityGroup(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, group := outsideItsGroup(t, simulator.EndpointStateActive)
+		report, err := w.Client.Inspect(t.Context(), w.Spec, nil)
+		fixture.Check(t, err)
+		if err := report.Err(); !errors.Is(err, endpoint.ErrMismatch) || !strings.Contains(err.Error(), "not in application security group "+group) {
+			t.Errorf("got %v, want ErrMismatch with the group", err)
+		}
+		attach(t, w, group)
+		report, err = w.Client.Inspect(t.Context(), w.Spec, nil)
+		if err != nil || report.Err() != nil {
+			t.Errorf("after the remedy: %v, %v", err, report.Err())
+		}
+	})
+}
