@@ -8,35 +8,34 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 )
 
-// inParts divides the argument of an Update into parts whose JSON fits into safeArgument. It returns at
-// least one part. noun names an element for errors.
-func inParts[T any](op, noun string, all []T) (parts [][]T, err error) {
+// inParts divides the argument of an Update into parts whose JSON fits into safeArgument. Each element must fit
+// by itself. It returns at least one part.
+func inParts[T any](all []T) (parts [][]T) {
 	const brackets = len("[]")
 	first, partSize := 0, brackets
 	for i, one := range all {
 		size := jsonSize(one) + len(",")
-		if brackets+size > safeArgument {
-			return nil, &endpoint.Error{
-				Op: op, Err: endpoint.ErrInvalidArgument, Remedy: "shorten its values",
-				Found: fmt.Sprintf("the %s at index %d needs %s as JSON, but the limit is %s", noun, i, megabytes(size), megabytes(safeArgument)),
-			}
-		}
-		if partSize+size > safeArgument {
+		if i > first && partSize+size > safeArgument {
 			parts, first, partSize = append(parts, all[first:i]), i, brackets
 		}
 		partSize += size
 	}
-	return append(parts, all[first:]), nil
+	return append(parts, all[first:])
 }
 
 // specsInParts is inParts for Set. The workflow sees one part at a time, so specsInParts rejects a large call
 // that no fleet could accept as a whole.
 func specsInParts(specs []endpoint.Spec) ([][]endpoint.Spec, error) {
-	parts, err := inParts(opSet, "spec", specs)
-	if len(parts) > 1 {
-		err = cmp.Or(checkCount(len(specs)), new(endpoint.Fleet).Check(specs...))
+	for i := range specs {
+		if size := jsonSize(specs[i : i+1]); size > safeArgument {
+			return nil, tooLong(opSet, "spec", i, size, safeArgument)
+		}
 	}
-	return parts, err
+	parts := inParts(specs)
+	if len(parts) == 1 {
+		return parts, nil
+	}
+	return parts, cmp.Or(checkCount(len(specs)), new(endpoint.Fleet).Check(specs...))
 }
 
 // sendParts sends the parts in order, and stops at the first error.

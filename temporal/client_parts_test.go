@@ -90,10 +90,12 @@ func TestInvalidLargeCallSendsNothing(t *testing.T) {
 		"10.7.0": func(c *Client) error {
 			return c.Set(t.Context(), "a", append(slices.Clip(specs), at("b", "10.7.0"))...)
 		},
-		"(index 1000)":         func(c *Client) error { return c.Set(t.Context(), "a", append(slices.Clip(specs), specs[0])...) },
-		"10001 endpoints":      func(c *Client) error { return c.Set(t.Context(), "a", many(10_001)...) },
-		"spec at index 0":      func(c *Client) error { return c.Set(t.Context(), "a", huge) },
-		"ID at index 1":        func(c *Client) error { return c.Remove(t.Context(), "a", specs[0].ID(), huge.ID()) },
+		"(index 1000)":    func(c *Client) error { return c.Set(t.Context(), "a", append(slices.Clip(specs), specs[0])...) },
+		"10001 endpoints": func(c *Client) error { return c.Set(t.Context(), "a", many(10_001)...) },
+		"spec at index 0": func(c *Client) error { return c.Set(t.Context(), "a", huge) },
+		"ID at index 1": func(c *Client) error {
+			return c.Remove(t.Context(), "a", specs[0].ID(), spec(strings.Repeat("x", maxID)).ID())
+		},
 		"needs a subscription": func(c *Client) error { return c.Release(t.Context(), "a", append(idsOf(many(3000)), EndpointID{})...) },
 	} {
 		var server partsServer
