@@ -43,6 +43,7 @@ func (f *scheduler) enqueue(m *member, due time.Time) {
 
 // place puts a member into the queue of what its next step needs.
 func (f *scheduler) place(m *member) {
+	f.vacancies.note(m)
 	switch {
 	case m.registers():
 		m.cloud = inTiDBCloud
@@ -63,6 +64,9 @@ func (f *scheduler) sweep() {
 	for cloud := range f.queue {
 		f.queue[cloud] = slices.DeleteFunc(f.queue[cloud], gone)
 		heap.Init(&f.queue[cloud])
+	}
+	for m := range f.replaced {
+		f.vacancies.forget(m)
 	}
 	clear(f.replaced)
 }

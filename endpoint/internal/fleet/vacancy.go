@@ -1,0 +1,85 @@
+package fleet
+
+import (
+	"strings"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
+)
+
+// Azure reserves no IP address for a missing private endpoint, and may choose it for the next one. So a member
+// without a static address waits with its creation until the static addresses in its subnet are in use.
+
+const (
+	// unreadVacancy is how long a member counts before its first read, because its cluster may not respond.
+	unreadVacancy = 10 * time.Second
+	// minVacancyPause and maxVacancyPause bound the pause of a creation that waits. It sends no request meanwhile.
+	minVacancyPause, maxVacancyPause = 10 * time.Millisecond, 5 * time.Second
+)
+
+// vacancies are the members whose static IP address may be free, by subnet. They follow from the members'
+// saved state. They are noted when a member is queued, because a member cannot be read during its step.
+type vacancies map[string]map[*member]vacancy
+
+// vacancy is what was known about a member when it was queued.
+type vacancy struct {
+	unread bool
+	since  time.Time
+}
+
+func subnetKey(spec model.Spec) string { return strings.ToLower(spec.SubnetID.String()) }
+
+// note adds or updates a member that has work to do.
+func (v vacancies) note(m *member) {
+	v.forget(m)
+	spec, wanted := m.wanted()
+	if !wanted || spec.PrivateIPAddress == "" || !m.mayBeMissing() {
+		return
+	}
+	m.vacantIn = subnetKey(spec)
+	if v[m.vacantIn] == nil {
+		v[m.vacantIn] = map[*member]vacancy{}
+	}
+	v[m.vacantIn][m] = vacancy{unread: !m.Started(), since: m.Needs}
+}
+
+func (v vacancies) forget(m *member) {
+	if delete(v[m.vacantIn], m); len(v[m.vacantIn]) == 0 {
+		delete(v, m.vacantIn)
+	}
+	m.vacantIn = ""
+}
+
+// mayBeMissing reports whether the member's private endpoint may be missing, now or after its next step.
+func (m *member) mayBeMissing() bool {
+	switch {
+	case m.Deferred, m.Started() && m.Action() == model.ActionWaitForService:
+		return false // the member waits for minutes, and deletes nothing meanwhile
+	case !m.Started(), m.Action() == model.ActionDeleteEndpoint:
+		return true
+	}
+	state := m.snapshot().ProvisioningState
+	return state == "" || state == privatelink.ProvisioningStateDeleting
+}
+
+// mayTakeStaticAddress reports whether a member's next step could take another member's static IP address.
+func (f *scheduler) mayTakeStaticAddress(m *member, now time.Time) bool {
+	creates := len(f.vacancies) > 0 && m.Started() && m.Action() == model.ActionCreateEndpoint
+	if !creates || m.Spec().PrivateIPAddress != "" {
+		return false
+	}
+	others := f.vacancies[subnetKey(m.Spec())]
+	for other, v := range others {
+		if !v.unread || now.Sub(model.Later(v.since, f.view.began)) < f.clock.Real(unreadVacancy) {
+			return true
+		}
+		delete(others, other) // so that the next creation does not visit it again
+	}
+	return false
+}
+
+// vacancyPause returns how long a creation waits for the next check. The pause grows with the wait.
+func (f *scheduler) vacancyPause(m *member, now time.Time) time.Duration {
+	return min(max(now.Sub(m.Needs), minVacancyPause), f.clock.Real(maxVacancyPause))
+}
