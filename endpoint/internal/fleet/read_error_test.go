@@ -111,7 +111,7 @@ func TestFailedMemberHasTheSameStateAfterSaving(t *testing.T) {
 				subnet, err := privatelink.ParseSubnetID(w.Sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "other", Location: test.region}))
 				fixture.Check(t, err)
 				w.Spec.SubnetID = subnet
-				fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodPut, Status: http.StatusForbidden, Times: -1}))
+				fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Cloud: "azure", Method: http.MethodPut, Status: http.StatusForbidden, Times: -1, MayMiss: true}))
 				var fleet, loaded endpoint.Fleet
 				fixture.Check(t, fleet.Set(w.Spec))
 				before := settleMember(t, w.Client, &fleet).Endpoint
