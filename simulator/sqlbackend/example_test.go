@@ -34,7 +34,7 @@ func ExampleServer() {
 	// Output: dial tcp: lookup to-tidb.example.com: no such host
 }
 
-// Without a simulator, the server is a database for any test.
+// Without a simulator, the server accepts connections from any test.
 func ExampleServer_Dial() {
 	database := sqlbackend.New(&sqlbackend.Options{Database: "shop"})
 	defer database.Close()

@@ -62,7 +62,7 @@ func (s *Server) Dial(ctx context.Context, to simulator.Destination) (net.Conn, 
 	return conn, nil
 }
 
-// Close ends all connections and deletes all data. Its error joins those of the
+// Close ends all connections and deletes all users and databases. Its error joins those of the
 // databases.
 func (s *Server) Close() error {
 	s.mu.Lock()

@@ -1,5 +1,5 @@
-// Command privatelinksim-sql is privatelinksim with a database in memory behind
-// every endpoint. See -help.
+// Command privatelinksim-sql is privatelinksim with an in-memory MySQL server behind every
+// endpoint. That server tests connections, and has no tables. See -help.
 package main
 
 import (
