@@ -16,6 +16,11 @@ import (
 // on TCP are closed, no goroutine and no socket is left. Other tests count goroutines
 // in a bubble. This test counts those of the process, so it is not parallel.
 func TestNothingIsLeft(t *testing.T) {
+	t.Run("BackendAt", func(t *testing.T) { testNothingIsLeft(t, simulator.BackendAt, func(c *mysql.Config) { c.TLS = nil }) })
+	t.Run("MySQLAt", func(t *testing.T) { testNothingIsLeft(t, simulator.MySQLAt, nil) })
+}
+
+func testNothingIsLeft(t *testing.T, backend func(address string) simulator.Backend, change func(*mysql.Config)) {
 	sockets := func() int {
 		files, err := os.ReadDir("/proc/self/fd")
 		if err != nil {
@@ -25,8 +30,8 @@ func TestNothingIsLeft(t *testing.T) {
 	}
 	// The first run opens what the process keeps for good.
 	used := func(t *testing.T) {
-		w := newWorld(t, simulator.Options{Clock: simulator.Speed(2000), Backend: simulator.BackendAt(served(t))})
-		db := w.connect(t, func(c *mysql.Config) { c.TLS = nil })
+		w := newWorld(t, simulator.Options{Clock: simulator.Speed(2000), Backend: backend(served(t))})
+		db := w.connect(t, change)
 		conns := make([]*sql.Conn, 50)
 		for i := range conns {
 			conn, err := db.Conn(t.Context())
