@@ -11,6 +11,7 @@ import (
 type Object struct {
 	names   []string
 	members map[string]any
+	omits   bool // see [Object.Omitting]
 }
 
 // NewObject returns an object with names and values in turn.
