@@ -225,6 +225,58 @@ func TestRehearsalHintsAtTheSubscription(t *testing.T) {
 	}
 }
 
+func TestRehearsalReportsTheMistakeInAFile(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ entry, want string }{
+		"copied entry":     {"{endpoint: a, cluster: prod, nodeGroup: batch}", "entry 1"},
+		"malformed subnet": {"{endpoint: b, cluster: prod, nodeGroup: batch, subnet: web}", `"web"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			const first = "{endpoint: a, cluster: prod}"
+			state, invalid := newState(t), shopWith(first+", "+test.entry, "")
+			rehearse(t, state, invalid).expect(t, exit.Usage, test.want)
+			rehearse(t, state, shopWith(first, ""))
+			rehearse(t, state, invalid).expect(t, exit.Usage, test.want)
+			rehearse(t, state, shopWith(first+", {endpoint: b, cluster: prod, nodeGroup: batch}", "")).
+				expect(t, exit.Pending, "Active", "cluster prod has node group batch")
+		})
+	}
+}
+
+func TestFailedRehearsalSuspectsTwoSpellings(t *testing.T) {
+	t.Parallel()
+	const hint = "two spellings of one cluster may be the cause of this failure, because the rehearsal assumed that " +
+		"the clusters specified by name (prod) differ from those specified by ID (1001)"
+	file := func(a, b string) string {
+		return shopWith("{endpoint: a, cluster: "+a+"}, {endpoint: b, cluster: "+b+"}", "")
+	}
+	const id = `"1001"`
+	for name, test := range map[string]struct {
+		base, changed string
+		fails, hints  bool
+	}{
+		"one entry respelled":     {file("prod", "prod"), file("prod", id), true, true},
+		"ID only in the base":     {file("prod", id), file("prod", "prod"), true, true},
+		"one form in both files":  {file("prod", "prod"), file("prod", "prod"), false, false},
+		"two forms that work":     {file("prod", id), file("prod", id+", tags: {team: shop}"), false, false},
+		"two names":               {file("prod", "prod"), file("prod", "japan"), true, false},
+		"ID and name are learned": {file("prod", "prod"), file(id, id+", subnet: app/jobs"), true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			state := newState(t)
+			rehearse(t, state, test.base)
+			for _, flag := range []string{"--dry-run", "--yes"} {
+				r := rehearse(t, state, test.changed, "--prune", flag)
+				if (r.code == exit.Failed) != test.fails || strings.Contains(r.log, hint) != test.hints || strings.Contains(r.log, "two spellings") != test.hints {
+					t.Errorf("%s: want a failure: %t, and a hint: %t, got %+v", flag, test.fails, test.hints, r)
+				}
+			}
+		})
+	}
+}
+
 func TestRehearsalPinsAnAddressOnce(t *testing.T) {
 	t.Parallel()
 	state := newState(t)

@@ -58,3 +58,20 @@ func TestSimulatorIgnoresEnvironment(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+func TestScenarioWarnsOfAFaultThatCannotFire(t *testing.T) {
+	t.Parallel()
+	scenario := writeScenario(t, `faults:
+  - {method: PUT, path: privateEndpoints/*, status: 503}
+  - {method: PUT, path: privateEndpoint/*, status: 503}
+`)
+	for _, flag := range []string{"--quiet", "--quiet=false"} {
+		r := invoke(t, nil, "", "clusters", "--scenario", scenario, flag)
+		if r.code != exit.Done || strings.Count(r.log, "can never fire") != 1 || !strings.Contains(r.log, `fault 2: path "privateEndpoint/*"`) {
+			t.Errorf("%s: got %+v, want one warning about the second fault", flag, r)
+		}
+	}
+	if r := invoke(t, nil, "", "__complete", "status", "--scenario", scenario, ""); strings.Contains(r.out+r.log, "fault") {
+		t.Errorf("completion printed a warning: %+v", r)
+	}
+}

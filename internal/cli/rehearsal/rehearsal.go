@@ -101,6 +101,13 @@ func Lacks(sim *simulator.Simulator, entries []endpoint.Spec) bool {
 	})
 }
 
+// DistinctClusters returns the text of the [Assumption] that no cluster was specified both by name and by ID, in
+// this run or an earlier one. It returns "" unless the simulator has assumed clusters in both forms.
+func DistinctClusters(sim *simulator.Simulator) string {
+	text, _ := fact{Kind: "distinctClusters"}.apply(sim) // an error means that the fact is not needed
+	return text
+}
+
 // MadeUp reports whether an IP address is in the range from which the simulator assigns dynamic addresses in
 // assumed subnets.
 func MadeUp(address string) bool {
