@@ -6,46 +6,66 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 )
 
-// searches tracks the steps that began without their service. The members of a node group share one
-// request for it, so a cluster that does not respond would otherwise hold every slot with one request.
-type searches struct {
-	running []*member
-	// waiting has a key for each node group of the fleet. Its members are out of the queues, at most until the round ends.
+// lookups tracks the steps that begin by looking up their endpoint service. The members of a node group share one
+// request for it, so a cluster that does not respond would otherwise occupy every slot with one request.
+type lookups struct {
+	contested bool      // the fleet has more than one node group
+	running   []*member // at most one for each slot
+	// waiting contains the members that are out of the queues, at most until the round ends.
 	waiting map[model.NodeGroupID][]*member
 }
 
-// admit reports whether a member may take a slot. Otherwise it keeps the member. Those that would
-// only wait for another member's request get half of the slots, unless the fleet has only one node group.
-func (f *scheduler) admit(m *member) bool {
-	s, group := &f.searches, m.Spec().NodeGroup
-	if len(s.waiting) < 2 || m.FoundService() || f.view.known(group).fresh {
-		return true
-	}
-	shares := func(other *member) bool { return other.Spec().NodeGroup == group }
-	if len(s.running) < f.limit/2 || !slices.ContainsFunc(s.running, shares) {
-		s.running = append(s.running, m)
-		return true
-	}
-	s.waiting[group] = append(s.waiting[group], m)
-	return false
+// sharedLookupSlots returns the number of running lookups from which a member may not join another member's
+// request. The other half of the slots remains for members that send their own.
+func (f *scheduler) sharedLookupSlots() int { return f.limit / 2 }
+
+// needsLookup reports whether a member's next step looks up its service.
+func (f *scheduler) needsLookup(m *member) bool {
+	return !m.FoundService() && !f.view.known(m.Spec().NodeGroup).fresh
 }
 
-// endSearch queues the members that have waited for a step. If the service is still unknown, it queues
-// only those that can run, or each failure would cost time for every member of the group.
-func (f *scheduler) endSearch(m *member) {
-	s, group := &f.searches, m.Spec().NodeGroup
-	s.running = slices.DeleteFunc(s.running, func(other *member) bool { return other == m })
-	n := len(s.waiting[group])
-	if n > f.limit && !f.view.known(group).fresh {
-		n = f.limit
+// admit reports whether a member may take a slot. If not, the member waits for a lookup of its node group to end.
+func (f *scheduler) admit(m *member) bool {
+	l, group := &f.lookups, m.Spec().NodeGroup
+	if !l.contested || !f.needsLookup(m) {
+		return true
+	}
+	sameGroup := func(other *member) bool { return other.Spec().NodeGroup == group }
+	if len(l.running) >= f.sharedLookupSlots() && slices.ContainsFunc(l.running, sameGroup) {
+		l.waiting[group] = append(l.waiting[group], m)
+		return false
+	}
+	l.running = append(l.running, m)
+	return true
+}
+
+// endLookup queues the members that have waited for a step. If the service is still unknown, it queues only those
+// that can run, or each failure would cost time for every member of the node group.
+func (f *scheduler) endLookup(m *member) {
+	l, group := &f.lookups, m.Spec().NodeGroup
+	l.running = slices.DeleteFunc(l.running, func(other *member) bool { return other == m })
+	n := len(l.waiting[group])
+	if !f.view.known(group).fresh {
+		n = min(n, f.limit)
 	}
 	f.requeue(group, n)
 }
 
+// requeueAll queues every member that waits for a lookup.
+func (f *scheduler) requeueAll() {
+	for group, waiting := range f.lookups.waiting {
+		f.requeue(group, len(waiting))
+	}
+}
+
 // requeue queues the first n waiting members of a node group.
 func (f *scheduler) requeue(group model.NodeGroupID, n int) {
-	for _, m := range f.searches.waiting[group][:n] {
-		f.place(m)
-		f.searches.waiting[group] = f.searches.waiting[group][1:]
+	if n == 0 {
+		return
 	}
+	waiting := f.lookups.waiting[group]
+	for _, m := range waiting[:n] {
+		f.place(m)
+	}
+	f.lookups.waiting[group] = waiting[n:]
 }
