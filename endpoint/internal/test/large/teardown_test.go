@@ -1,0 +1,162 @@
+package large
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// deleteCluster deletes the first cluster of an organization with that many projects, and restarts the counts.
+func (o *organization) deleteCluster(projects int) {
+	o.addProjects(projects - 1)
+	_, err := o.TiDB.BeginDeleteCluster(o.t.Context(), o.Spec.NodeGroup.Cluster, nil)
+	fixture.Check(o.t, err)
+	time.Sleep(time.Hour)
+	o.tidb.Store(0)
+	o.longestStep = 0
+}
+
+// measure logs the duration and the requests of a teardown, and returns its error.
+func (o *organization) measure(teardown func() error) error {
+	start := time.Now()
+	err := teardown()
+	o.t.Logf("%s: %.1f min, %d requests to TiDB Cloud, longest step %.0f s, code %q",
+		o.t.Name(), time.Since(start).Minutes(), o.tidb.Load(), o.longestStep.Seconds(), endpoint.CodeOf(err))
+	if o.longestStep > 45*time.Second {
+		o.t.Errorf("a step took %v, so it has waited for the rate limit", o.longestStep)
+	}
+	return err
+}
+
+func TestTeardownOfRecordedEndpoints(t *testing.T) {
+	t.Parallel()
+	for name, newManager := range managers {
+		for _, projects := range append([]int{90, 91, 1000}, sizes...) {
+			run(t, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
+				m := newManager(o, o.addEndpoints(20), 0)
+				fixture.Check(t, m.connect(t.Context()))
+				o.deleteCluster(projects)
+				start := time.Now()
+				fixture.Check(t, o.measure(func() error { return m.remove(o.within(time.Hour)) }))
+				if o.wantEndpoints(0); time.Since(start) > 8*time.Minute {
+					t.Errorf("the teardown took %v, want at most 8 minutes", time.Since(start))
+				}
+			})
+		}
+	}
+}
+
+// Nothing shows that the cluster ID is right, so only a search of every project permits the deletion.
+func TestTeardownOfUnrecordedEndpoints(t *testing.T) {
+	t.Parallel()
+	for name, newManager := range managers {
+		for _, projects := range sizes {
+			run(t, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
+				specs := o.addEndpoints(2)
+				m := newManager(o, specs, 0)
+				o.deleteCluster(projects)
+				err := o.measure(func() error { return m.remove(o.within(time.Hour)) })
+				if projects > 100 {
+					o.wantEndpoints(len(specs))
+					wantAdviceToDisconnect(t, err, len(specs))
+					for _, spec := range specs {
+						fixture.Check(t, o.Client.Disconnect(t.Context(), spec, nil))
+					}
+					err = m.remove(o.within(time.Hour))
+				}
+				fixture.Check(t, err)
+				o.wantEndpoints(0)
+			})
+		}
+	}
+}
+
+func wantAdviceToDisconnect(t *testing.T, err error, endpoints int) {
+	t.Helper()
+	if len(eachError(err)) != endpoints {
+		t.Fatalf("got %v, want an error for each of %d endpoints", err, endpoints)
+	}
+	for _, err := range eachError(err) {
+		var typed *endpoint.Error
+		if !errors.As(err, &typed) || typed.Code() != endpoint.CodeRateLimited || !strings.Contains(typed.Remedy, "Client.Disconnect") {
+			t.Fatalf("got %v, want the code RateLimited and the advice to call Disconnect", err)
+		}
+	}
+}
+
+func TestTeardownByDisconnectSearchesTwice(t *testing.T) {
+	t.Parallel()
+	for _, projects := range sizes {
+		run(t, fmt.Sprint(projects), simulator.Options{}, func(t *testing.T, o *organization) {
+			spec := o.addEndpoints(1)[0]
+			o.deleteCluster(projects)
+			fixture.Check(t, o.measure(func() error { return o.Client.Disconnect(t.Context(), spec, nil) }))
+			if searches := int(o.tidb.Load()-14) / projects; searches != 2 {
+				t.Errorf("got %d searches, want 2", searches)
+			}
+			o.wantEndpoints(0)
+		})
+	}
+}
+
+// Somebody re-creates the endpoint for another cluster during the teardown, and it works at once. Azure's reads
+// still show its dead predecessor.
+func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
+	t.Parallel()
+	for name, newManager := range managers {
+		for _, projects := range sizes {
+			for _, after := range []time.Duration{15 * time.Second, time.Minute, 95 * time.Second} {
+				run(t, fmt.Sprint(name, "/", projects, "/", after), simulator.Options{Record: true}, func(t *testing.T, o *organization) {
+					specs := o.addEndpoints(1)
+					m := newManager(o, specs, 0)
+					fixture.Check(t, m.connect(t.Context()))
+					o.deleteCluster(projects - 1)
+					other := o.Simulator.AddCluster(simulator.Cluster{ProjectID: o.Simulator.AddProject("other")})
+					fixture.Check(t, o.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+					done := make(chan error)
+					go func() { done <- m.remove(o.within(time.Hour)) }()
+					time.Sleep(after)
+					o.recreate(specs[0], other.ClusterID)
+					if err := <-done; err != nil && !errors.Is(err, endpoint.ErrMismatch) {
+						t.Errorf("got %v, want a mismatch or success", err)
+					}
+					time.Sleep(time.Minute) // a deletion would have finished
+					o.wantEndpoints(1)
+				})
+			}
+		}
+	}
+}
+
+// recreate replaces the only private endpoint with an Active endpoint of a cluster.
+func (o *organization) recreate(spec endpoint.Spec, cluster string) {
+	_, err := o.Azure.BeginDeletePrivateEndpoint(o.t.Context(), spec.EndpointID, nil)
+	fixture.Check(o.t, err)
+	for len(o.Simulator.Snapshot().PrivateEndpoints) > 0 { // a poller's reads would lag
+		time.Sleep(time.Second)
+	}
+	_, err = o.Simulator.AddEndpoint(simulator.Endpoint{Name: spec.EndpointID.Name, SubnetID: spec.SubnetID.String(), ClusterID: cluster})
+	fixture.Check(o.t, err)
+}
+
+func TestTeardownDeletesNothingBesideAFailingProject(t *testing.T) {
+	t.Parallel()
+	for name, newManager := range managers {
+		run(t, name, simulator.Options{}, func(t *testing.T, o *organization) {
+			m := newManager(o, o.addEndpoints(1), 0)
+			fixture.Check(t, m.connect(t.Context()))
+			o.deleteCluster(5)
+			o.sicken("projectId="+o.Simulator.AddProject("sick"), "unavailable")
+			if err := m.remove(o.within(time.Hour)); endpoint.CodeOf(err) != endpoint.CodeUnavailable {
+				t.Errorf("got %v, want the project's outage", err)
+			}
+			o.wantEndpoints(1)
+		})
+	}
+}
