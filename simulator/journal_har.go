@@ -132,6 +132,9 @@ func harOf(e Entry) harEntry {
 	if e.Fault != "" {
 		h.Comment += ", " + e.FaultID + " " + string(e.Fault)
 	}
+	if e.GaveUp {
+		h.Comment += ", the client gave up before the response"
+	}
 	if e.Behind > 0 {
 		h.Comment += ", read " + e.Behind.String() + " behind"
 	}

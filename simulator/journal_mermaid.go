@@ -38,6 +38,9 @@ func (j Journal) WriteMermaid(w io.Writer) error {
 			if e.Fault != "" {
 				reply += " (" + string(e.Fault) + ")"
 			}
+			if e.GaveUp {
+				reply += ", but the client gave up"
+			}
 			fmt.Fprintf(&b, "    %s-->>%s: %s\n", e.Cloud, caller, reply)
 		case e.Resource == "" && e.Command != "":
 			fmt.Fprintf(&b, "    %s->>%s: %s\n", caller, e.Cloud, e.Command)

@@ -26,6 +26,7 @@ func (s *Simulator) restore(step savedStep) error {
 	}
 	step.Status, step.IDs = reply.Status, s.state.IDPosition()
 	s.recorder.add(step)
+	s.journal.replayed = s.journal.total()
 	return nil
 }
 

@@ -250,7 +250,7 @@ func (c *Call) Fail(err *Error) kernel.Reply {
 	if err.Form != nil && err.Form.ContentType != "" {
 		r.Header.Set("Content-Type", err.Form.ContentType)
 	}
-	r.Unsupported = err.Status == 501
+	r.Unsupported, r.FailureID = err.Status == 501, err.FailureID
 	if err.challenge != "" {
 		r.Header.Set("Www-Authenticate", err.challenge)
 	}

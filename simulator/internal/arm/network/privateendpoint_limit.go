@@ -30,5 +30,7 @@ func checkEndpointLimit(s *arm.State, vn *VirtualNetwork) *arm.Error {
 // errEndpointLimit is assumed, by analogy with PublicIPCountLimitReached, which users
 // reported. The limit for a virtual network is documented.
 func errEndpointLimit(network string, most int) *arm.Error {
-	return arm.ProviderError(400, "PrivateEndpointCountLimitReached", "Cannot create more than "+strconv.Itoa(most)+" private endpoints in virtual network "+network+".")
+	err := arm.ProviderError(400, "PrivateEndpointCountLimitReached", "Cannot create more than "+strconv.Itoa(most)+" private endpoints in virtual network "+network+".")
+	err.FailureID = "endpointLimit" // the name of the setting in the list of faults
+	return err
 }
