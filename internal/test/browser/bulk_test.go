@@ -77,3 +77,33 @@ func TestBulkDeletionCountsFailuresAndEndsWithAReset(t *testing.T) {
 	b.until(`!document.querySelector('.progress') && !` + warnsBeforeClosing)
 	b.quiet()
 }
+
+func TestBulkDeletionReportsItsEndAndEveryFailure(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "old-a", "old-b", "old-c", "old-d", "neighbor")
+	for _, name := range []string{"old-a", "old-b"} {
+		w.command("AddLock", "scope", w.endpointID(name))
+	}
+	b := open(t, w.page("#/endpoints?text=old"))
+	b.click("Select all")
+	b.verdict("4 endpoints selected")
+	b.click("Select old-a")
+	b.verdict("3 endpoints selected")
+	b.review("selection")
+	b.click("Select all 4")
+	b.click("Delete 4 endpoints")
+	b.until(`/62%\s*0 of 4 done, 2 failed/.test(document.querySelector('.progress').innerText)`) // two have taken one of four steps
+	b.review("progress")
+	b.settleUntil(w, `document.querySelector('.message').innerText === 'Deleted 2 endpoints. 2 of 4 failed: old-a, old-b.'`)
+	b.click("Review")
+	b.sees("Could not delete old-a")
+	b.sees("Could not delete old-b")
+	b.until(names + `.join() === 'neighbor,old-a,old-b'`)
+	b.review("failures")
+	b.click("Dismiss the message")
+	b.click("Dismiss")
+	b.until(`!document.querySelector('.progress')`)
+	b.lacks("Failed changes")
+	b.quiet()
+}

@@ -57,7 +57,7 @@ func newForgottenWorld(t *testing.T, names ...string) *world {
 func (b *tab) wantRemaining(w *world, want string) {
 	b.Helper()
 	b.until(`document.querySelector('.progress')`)
-	b.settleUntil(w, `!document.querySelector('.progress')`)
+	b.settleUntil(w, isIdle)
 	var got []string
 	for _, e := range w.snapshot().PrivateEndpoints {
 		got = append(got, path.Base(e.ID))
@@ -100,7 +100,8 @@ func TestDeletionChecksEachEndpointAgain(t *testing.T) {
 	w.accept("c-during-the-job", w.cluster, w.address("c-during-the-job"))
 	release()
 	b.wantRemaining(w, "b-before-the-click,c-during-the-job")
-	b.sees("2 of 3 failed. Could not delete c-during-the-job. It was accepted or re-created after you selected it.")
+	b.sees("Deleted a-unused. 2 of 3 failed: b-before-the-click, c-during-the-job.")
+	b.sees("Could not delete c-during-the-job\nIt was accepted or re-created after you selected it.")
 	b.quiet()
 }
 
@@ -136,7 +137,7 @@ func TestDeletionKeepsARecreatedEndpoint(t *testing.T) {
 			w.settle()
 			release()
 			b.wantRemaining(w, "b")
-			b.sees("Could not delete b. It was accepted or re-created after you selected it.")
+			b.sees("Could not delete b\nIt was accepted or re-created after you selected it.")
 			b.quiet()
 		})
 	}

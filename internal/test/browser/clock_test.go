@@ -107,7 +107,7 @@ func TestWorldIsKept(t *testing.T) {
 		t.Errorf("the state has %d endpoints before loading is confirmed, want 0", n)
 	}
 	b.click("Replace state")
-	b.sees("Loaded privatelinksim.json.")
+	b.verdict("Loaded privatelinksim.json")
 	b.until(names + `.join() === 'to-cluster-1'`)
 	b.click("Timeline")
 	b.sees("created to-cluster-1 in privatelinksim/default")

@@ -81,6 +81,8 @@ func TestEveryFault(t *testing.T) {
 	}
 	w.settle()
 	b.click("Resume the cluster")
+	b.sees("The cluster is resuming")
+	b.lacks("Pause the cluster")
 	b.click("Reject the connection")
 	b.sees("Rejected pe")
 	b.click("Drop idle connections")
@@ -141,9 +143,9 @@ func TestInvalidCustomFault(t *testing.T) {
 	b.fill(path, "^privateEndpoints/.*$")
 	b.click("Add fault")
 	b.until(hintOf(path) + `.includes('can never match')`)
-	b.fill(path, "subnets/*")
-	b.click("Add fault")
+	b.fill(path, "subnets/*\r") // Enter submits the form
 	b.sees("Applies to the next 2 requests: PUT subnets/*.")
+	b.lacks("can never match")
 }
 
 // TestIdleConnectionsOfAllClusters checks that the button is not shown under the choice of a cluster,

@@ -53,7 +53,7 @@ func TestLeftoverRegistrationDoesNotMakeAnEndpointWork(t *testing.T) {
 			t.Fatalf("the new endpoint has the address %s, want %s", got, former)
 		}
 		b := open(t, w.page(""))
-		b.until(`document.querySelector('.rows tbody .state b')?.innerText === 'Wrong address'`)
+		b.until(`[...document.querySelectorAll('.rows tbody .state b')].map(e => e.innerText).join() === 'Deleted in Azure,Wrong address'`)
 		b.quiet()
 	})
 }

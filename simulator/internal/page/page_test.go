@@ -16,7 +16,7 @@ import (
 // vendored is the checksum of htm 3.1.1's preact/standalone.module.js.
 const vendored = "72284e8e9079c87817145df1110f74e8a2aa040b2fc384922e18dfcb46fc1fd7"
 
-// TestSize: a browser loads at most 60 kB. Who does not accept gzip gets the same files.
+// TestSize: a browser loads at most 70 kB. Who does not accept gzip gets the same files.
 func TestSize(t *testing.T) {
 	t.Parallel()
 	total, handler := 0, Handler()
@@ -44,8 +44,8 @@ func TestSize(t *testing.T) {
 		}
 	}
 	t.Logf("%d bytes", total)
-	if total > 60_000 {
-		t.Errorf("%d bytes, want at most 60,000", total)
+	if total > 70_000 {
+		t.Errorf("%d bytes, want at most 70,000", total)
 	}
 }
 

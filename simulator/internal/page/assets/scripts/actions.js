@@ -61,7 +61,7 @@ async function patiently(request) {
     } catch (e) {
       const speed = store.status?.clock.speed;
       if (!(e instanceof Refusal) || e.status !== 429 || !speed || !retries) throw e;
-      say('Waiting for TiDB Cloud’s rate limit to reset');
+      say('Waiting for TiDB Cloud’s rate limit to reset', 'busy');
       await new Promise((done) => { setTimeout(done, Math.min(60000, 61000 / speed)); });
     }
   }

@@ -1,7 +1,7 @@
 // Active faults, whether they were injected in the web UI or by another client.
 import { html } from '../preact-htm.js';
 import { call, command } from './api.js';
-import { failureName, faultName, faultScope, outageOf } from './commands.js';
+import { failureName, faultName, faultScope, outageOf, settingNames } from './commands.js';
 import { Do } from './components.js';
 import { link } from './routing.js';
 import { now, persons, store } from './store.js';
@@ -14,9 +14,8 @@ import { clusterName, many, nameOf } from './rows.js';
  * @typedef {{id: string, name: string, what: string, cloud: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: import('./store.js').Fault}} Active
  */
 
-/** actives returns the active faults, timed faults first. @returns {Active[]} */
-export function actives() {
-  const { faults, failures, settings } = store.faults;
+/** actives returns the active faults, timed faults first. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
+export function actives({ faults, failures, settings } = store.faults) {
   /** @type {Active[]} */
   const list = faults.filter((f) => !f.over && !(f.until && Date.parse(f.until) <= now())).map((f) => {
     const name = faultName(f), what = outageOf(f)?.effect || `Applies to ${faultScope(f)}`;
@@ -24,7 +23,7 @@ export function actives() {
   });
   /** @type {(id: string, name: string, what: string, end: () => Promise<unknown>, until?: string) => void} */
   const add = (id, name, what, end, until) => { list.push({ id, name, what, cloud: '', since: 0, until: Date.parse(until || '') || 0, fired: 0, end }); };
-  if (settings?.readLag) add('readLag', 'Reads are stale', 'Reads lag behind writes', () => command('SetReadLag'), settings.readLag.until);
+  if (settings?.readLag) add('readLag', settingNames.readLag, 'Reads lag behind writes', () => command('SetReadLag'), settings.readLag.until);
   if (settings?.endpointLimit) {
     const { full, most = 0, until } = settings.endpointLimit;
     add('endpointLimit', full ? 'All virtual networks are full' : `Virtual networks are limited to ${many(most, 'endpoint')}`, 'New endpoints are rejected', () => command('LimitPrivateEndpoints', { most: 0 }), until);

@@ -13,7 +13,7 @@ export async function copyText(text) {
 }
 
 /**
- * copyResponse copies a response of the control API. Call it during the click. Safari allows no later
+ * copyResponse copies and returns a response of the control API. Call it during the click. Safari allows no later
  * write, so the clipboard gets a promise of the response.
  * @param {string} path
  */
@@ -26,4 +26,5 @@ export async function copyResponse(path) {
     await content; // throws the request's own error, if it failed
     throw new Error(`${blocked} Open ${location.origin}/_sim/${path} and copy the text manually.`);
   }
+  return (await content).text();
 }

@@ -75,6 +75,18 @@ export function faultOf(e) {
 }
 let injectedIn = /** @type {import('./store.js').Entry[]} */ ([]), injected = /** @type {Map<string | undefined, Fault>} */ (new Map());
 
+/** settingNames are the titles of the faults that are settings, by ID. @type {Record<string, string>} */
+export const settingNames = { readLag: 'Reads are stale', endpointLimit: 'Virtual network is full' };
+
+/** faultsMet returns the faults that a request met. @param {import('./store.js').Entry} e @returns {{id: string, name: string}[]} */
+export function faultsMet(e) {
+  const fault = faultOf(e), met = [];
+  if (e.Fault) met.push({ id: e.FaultID || '', name: fault ? faultName(fault) : kinds[e.Fault] });
+  if (e.FailureID) met.push({ id: e.FailureID, name: settingNames[e.FailureID] || failureName(e.FailureID) });
+  if (e.Behind > 0) met.push({ id: 'readLag', name: settingNames.readLag });
+  return met;
+}
+
 /**
  * faultDeed describes the injection of a fault as a verb, subject, tail and result.
  * @param {Fault & {for?: string}} f

@@ -2,7 +2,7 @@
 import { html, useState } from '../preact-htm.js';
 import { call, Refusal } from './api.js';
 import { kinds } from './commands.js';
-import { Do, Input, Select } from './components.js';
+import { Do, Input, pressOnEnter, Select } from './components.js';
 import { persons, say } from './store.js';
 
 const methods = ['', 'GET', 'PUT', 'POST', 'PATCH', 'DELETE'];
@@ -30,11 +30,10 @@ export function CustomFault() {
     } catch (e) {
       if (!(e instanceof Refusal) || e.status !== 400) throw e;
       setPathProblem(e.message);
-      say(e.message, true);
     }
   };
   const calls = `${f.method ? f.method + ' ' : ''}${f.times === '1' ? 'request' : 'requests'}${f.path ? ` to ${f.path}` : ''}`;
-  return html`<section><h3>Custom fault</h3><div class="two-columns">
+  return html`<section onKeyDown=${pressOnEnter('section', 'button')}><h3>Custom fault</h3><div class="two-columns">
     <${Select} label="Effect" value=${f.kind} set=${change('kind')} options=${Object.entries(kinds)}/>
     <${Input} label="Status code" type="number" min="400" max="599" value=${f.status} set=${change('status')} hint=${wrong.status} disabled=${!refuses}/>
     <${Select} label="Method" value=${f.method} set=${change('method')} options=${methods.map((m) => [m, m || 'any'])}/>

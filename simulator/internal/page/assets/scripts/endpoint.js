@@ -6,9 +6,9 @@ import { historyOf } from './entries.js';
 import { brief, Copy, Do, Head, Icon, Text, pretty } from './components.js';
 import { ConnectionStrings } from './connection-strings.js';
 import { choose } from './picks.js';
-import { store } from './store.js';
+import { readsAreStale, store } from './store.js';
 import { moment } from './time.js';
-import { actionLabels, nameOf, networkOf, revisionOf } from './rows.js';
+import { actionLabels, isStray, nameOf, networkOf, revisionOf } from './rows.js';
 import { retryOrDiscard, verdictOf } from './verdict.js';
 
 /** @typedef {import('./rows.js').Row} Row */
@@ -89,7 +89,7 @@ function actionsOf(r) {
 
 /** Way shows each hop of the connection and the results of the library's Inspect. @param {{r: Row, stops: number, revision: string}} props */
 function Way({ r, stops, revision }) {
-  const [checks, set] = /** @type {typeof useResult<Check[]>} */ (useResult)(revision), checkable = store.routes.includes('POST /_sim/inspect') && r.cluster;
+  const [checks, set] = /** @type {typeof useResult<Check[]>} */ (useResult)(revision), checkable = store.routes.includes('POST /_sim/inspect') && r.cluster && !isStray(r);
   /** @type {[string, unknown][]} */
   const steps = [
     ['Private endpoint', r.provisioning ? `${r.address || 'no IP address yet'} in ${r.net}` : 'deleted in Azure'],
@@ -120,5 +120,5 @@ function Checks({ all }) {
   const wrong = all.filter((c) => c.outcome === 'Failed');
   return html`<div role="status"><ul class="checks">${wrong.map((c) => html`<li key=${c.name}><span class="bad"><${Icon} name="bad"/></span><span><b>${titles[c.name] || c.name}</b>: ${brief(c.found)}.
       ${c.remedy && html`<span class="remedy">${c.remedy[0].toUpperCase() + c.remedy.slice(1)}.</span>`}</span></li>`)}
-    <li><span class="good"><${Icon} name="good"/></span><span>${all.filter((c) => c.outcome === 'Passed').length} of ${all.length} checks passed</span></li></ul></div>`;
+    <li><span class="good"><${Icon} name="good"/></span><span>${all.filter((c) => c.outcome === 'Passed').length} of ${all.length} checks passed${readsAreStale() && '. Reads are stale, so they may show an earlier state.'}</span></li></ul></div>`;
 }

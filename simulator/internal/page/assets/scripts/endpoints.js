@@ -2,6 +2,7 @@
 import { html, useState, useRef } from '../preact-htm.js';
 import { go, link, within } from './routing.js';
 import { Icon, Mark, phone, Until } from './components.js';
+import { selectableRows, selectRows } from './picks.js';
 import { changed, store, useStore } from './store.js';
 import { ageOf } from './time.js';
 import { count, endpoints, find, many, others, shownBy, tones } from './rows.js';
@@ -16,6 +17,21 @@ const letterWidth = 8; // in pixels; the ch unit would differ between the header
 /** pick selects or deselects an endpoint. @param {Row} r */
 function pick(r) {
   if (!store.picked.delete(r.key)) store.picked.set(r.key, r);
+  showSelection();
+}
+
+/** SelectAll selects the rows that the filter shows, or clears the selection. @param {{at: import('./routing.js').Address}} props */
+function SelectAll({ at }) {
+  const rows = selectableRows(at), n = rows.filter((r) => store.picked.has(r.key)).length, whole = n > 0 && n === rows.length;
+  const toggle = () => {
+    selectRows(whole ? [] : rows);
+    showSelection();
+  };
+  return html`<input type="checkbox" aria-label="Select all" checked=${whole} indeterminate=${n > 0 && !whole} disabled=${!rows.length} onChange=${toggle}/>`;
+}
+
+/** showSelection opens or closes the panel for the selected rows. */
+function showSelection() {
   const panel = location.hash.slice(2);
   // On a phone the panel would cover the list, so a button opens it.
   if (!panel.startsWith('clean') && !phone()) go(within(store.picked.size ? 'selected' : 'endpoints'), panel.startsWith('selected'));
@@ -37,7 +53,7 @@ export function Endpoints({ at }) {
   const again = () => draw((/** @type {number} */ n) => n + 1);
   const chosen = find(at.panel === 'new' ? at.parts[1] : at.panel === 'endpoints' ? at.parts[0] : undefined)?.key;
   const found = all.filter((r) => shownBy(at, r));
-  const longest = all.reduce((most, r) => Math.max(most, r.name.length), 0);
+  const longest = all.reduce((most, r) => Math.max(most, r.label.length), 0);
   const of = Map.groupBy(found, (r) => r.cluster?.id || '');
   const clusters = [...snapshot.clusters.map((c) => ({ id: c.id, name: c.displayName })), { id: '', name: others }].filter((c) => of.has(c.id)).map((c) => ({ ...c, rows: of.get(c.id) || [] }));
   const total = /** @type {(tone: string) => number} */ ((tone) => count(all, tone));
@@ -49,7 +65,7 @@ export function Endpoints({ at }) {
     <${Bar} at=${at} label="Filter endpoints" more=${html`<a class="button phone" href=${within(picked.size ? 'selected' : 'todo')}>${picked.size ? `${picked.size} selected` : 'Summary'}</a>`} choices=${[
       ['', 'All', all.length], ...Object.entries(tones).map(([t, name]) => [t, name, total(t), html`<${Mark} tone=${t}/>`])]}/>
     ${found.length ? html`<table class="rows ${longest > longName ? 'long' : ''}" style=${{ '--name': `${longest * letterWidth}px` }}><caption class="hidden">Endpoints by cluster</caption>
-      <thead><tr><td></td>${['Name', 'State', 'Subnet', 'IP address', 'Host', 'Age'].map((h) => html`<th scope="col">${h}</th>`)}</tr></thead>
+      <thead><tr><td><${SelectAll} at=${at}/></td>${['Name', 'State', 'Subnet', 'IP address', 'Host', 'Age'].map((h) => html`<th scope="col">${h}</th>`)}</tr></thead>
       ${clusters.map((c, i) => html`<${Cluster} key=${c.id} c=${c} chosen=${chosen} at=${at} first=${all.length <= manyRows || i === 0} again=${again}/>`)}</table>`
       : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof tones} */ (at.only)]}”</h2><p>You can filter by name, state, resource group, subnet, IP address or cluster.</p></div>`}</div>`;
 }
@@ -73,8 +89,8 @@ function Cluster({ c, chosen, at, first, again }) {
 
 /** @param {{r: Row, at: import('./routing.js').Address, chosen: boolean, picked: boolean}} props */
 const Line = ({ r, at, chosen, picked }) => html`<tr class=${chosen ? 'chosen' : undefined} data-key=${r.key}>
-  <td class="mark"><${Mark} tone=${r.tone}/><input type="checkbox" aria-label=${`Select ${r.name}`} checked=${picked} disabled=${Boolean(r.task)} onChange=${() => pick(r)}/></td>
-  <td class="name"><a href=${link('endpoints', [r.ref], at)} aria-current=${chosen ? 'true' : undefined}>${r.name}</a></td>
+  <td class="mark"><${Mark} tone=${r.tone}/><input type="checkbox" aria-label=${`Select ${r.label}`} checked=${picked} disabled=${Boolean(r.task)} onChange=${() => pick(r)}/></td>
+  <td class="name"><a href=${link('endpoints', [r.ref], at)} aria-current=${chosen ? 'true' : undefined}>${r.label}</a></td>
   <td class="state"><b class=${r.tone === 'good' ? 'soft' : r.tone}>${r.word}</b><span class="soft cut">${r.due ? html`<${Until} at=${r.due} before=${r.word === 'Deleting' ? 'deleted in ' : undefined}/>` : r.why}</span></td>
   <td class="net soft cut" title=${r.net}>${r.net || '–'}</td><td class="at soft">${r.address || '–'}</td>
   <td class="host soft cut" title=${r.here?.host}>${r.here?.host ? r.here.host.split('.')[0] : '–'}</td><td class="age soft">${ageOf(r.created)}</td></tr>`;

@@ -2,7 +2,7 @@
 import { registrations } from './actions.js';
 import { azurePath, call, command, look, Refusal, send } from './api.js';
 import { store } from './store.js';
-import { find, nameOf, obstacleOf, renewalObstacleOf } from './rows.js';
+import { addressAtRisk, find, hasStaticAddress, isStray, nameOf, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -12,7 +12,8 @@ import { find, nameOf, obstacleOf, renewalObstacleOf } from './rows.js';
  * Job contains the remaining steps for one endpoint. planned is the initial number of steps.
  * seen is the endpoint's row when the user chose the action. registration is the path of the
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, seen: Seen, registration: string, registrations: string}} Job
+ * sent reports whether the job has sent a request.
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
@@ -20,16 +21,17 @@ const mayWork = (status) => status === 'Pending' || status === 'Approved';
 
 /** planJob sets a job's steps from the current state of its endpoint. @param {Job} job @param {Snapshot} now */
 export async function planJob(job, now) {
-  const r = find(job.id), current = endpointIn(job, now); // the row can be older than an earlier attempt
+  const r = find(job.key), current = endpointIn(job, now); // the row can be older than an earlier attempt
   if (!r) throw new Refusal('The endpoint no longer exists.');
   if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw nameTaken();
-  const isNew = job.retried && current && await canBeKept(job, current);
+  const isNew = job.retried && current && await canBeKept(job, current, r);
   const obstacle = job.action === 're-create' && current && !isNew ? renewalObstacleOf(r) : obstacleOf(r);
   if (job.action !== 'delete' && obstacle) throw new Refusal(obstacle);
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
   const steps = isNew ? [] : job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
   if (job.action === 're-create') {
     job.definition ||= await definitionOf(r.id);
+    if (!isNew) mustWaitForAddress(job, now); // throws before anything is deleted
     steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']));
     if (group) steps.push('WaitForDiscovery', 'Accept');
   } else if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
@@ -38,17 +40,32 @@ export async function planJob(job, now) {
 
 /**
  * canBeKept reports whether a retry can continue with the endpoint that it finds, because an earlier
- * attempt has created it. It throws if the endpoint is another client's.
+ * attempt may have created it, and the remaining steps make it work. It throws if the endpoint is
+ * another client's.
  * @param {Job} job
  * @param {import('./store.js').PrivateEndpoint} current
+ * @param {Row} r
  */
-async function canBeKept(job, current) {
+async function canBeKept(job, current, r) {
   if (await creationTimeOf(job) === job.original.created) {
     job.seen = job.original; // a restart may have restored a moment at which it still worked
     return false;
   }
   await checkDefinition(job);
-  return current.provisioningState !== 'Deleting' && mayWork(current.connectionStatus);
+  const badlyRegistered = r.flawed && r.here && r.here.state !== 'DISCOVERED'; // as in the scenario of a restarted server
+  return current.provisioningState !== 'Deleting' && mayWork(current.connectionStatus) && !badlyRegistered;
+}
+
+/**
+ * mustWaitForAddress reports whether creating a job's endpoint now could take the static IP address of
+ * another job's. It throws if that job has stopped.
+ * @param {Job} job
+ * @param {Snapshot} now
+ */
+function mustWaitForAddress(job, now) {
+  const vacancy = hasStaticAddress(job) ? undefined : vacancyIn(job.subnetId, now);
+  if (vacancy?.error) throw new Refusal(addressAtRisk(vacancy), '', 409);
+  return Boolean(vacancy);
 }
 
 const nameTaken = () => new Refusal('Another endpoint now has its name.', '', 409);
@@ -61,7 +78,7 @@ async function checkDefinition({ id, definition }) {
 /** creationTimeOf reads when the endpoint was created, if it exists. @param {Job} job @returns {Promise<string | undefined>} */
 async function creationTimeOf(job) {
   const { privateEndpoints } = await command('EndpointTimes');
-  return Object.entries(privateEndpoints).find(([id]) => id.toLowerCase() === job.id.toLowerCase())?.[1].createdAt;
+  return Object.entries(privateEndpoints).find(([id]) => id.toLowerCase() === job.key)?.[1].createdAt;
 }
 
 /** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
@@ -72,14 +89,14 @@ const repairSteps = (r) => [
 ];
 
 /**
- * deletionSteps returns the steps of the library's plan. Without the library or a cluster, Azure
+ * deletionSteps returns the steps of the library's plan. Without a plan, Azure
  * comes first, because nothing has changed if Azure denies that.
  * @param {Row} r
  * @param {{clusterId: string, nodeGroupId: string} | undefined} group
  * @returns {Promise<string[]>}
  */
 async function deletionSteps(r, group) {
-  if (group && store.routes.includes('POST /_sim/plan-disconnect')) return (await call('POST', 'plan-disconnect', { ...group, endpointId: r.id })).actions;
+  if (group && !isStray(r) && store.routes.includes('POST /_sim/plan-disconnect')) return (await call('POST', 'plan-disconnect', { ...group, endpointId: r.id })).actions;
   return [...r.provisioning ? ['DeleteEndpoint', 'WaitForEndpoint'] : [], ...r.here && r.here.state !== 'DISCOVERED' ? ['Unregister', 'WaitForUnregistration'] : []];
 }
 
@@ -109,7 +126,7 @@ async function definitionOf(id) {
 }
 
 /** @param {Job} job @param {Snapshot} now */
-const endpointIn = (job, now) => now.privateEndpoints.find((e) => e.id.toLowerCase() === job.id.toLowerCase());
+const endpointIn = (job, now) => now.privateEndpoints.find((e) => e.id.toLowerCase() === job.key);
 
 /** @param {Job} job @param {Snapshot} now */
 const registrationIn = (job, now) => now.connections.find((c) => c.endpointId.toLowerCase() === job.id.toLowerCase() && registrations(c) === job.registrations);
@@ -131,35 +148,44 @@ async function checkStillUnwanted(job) {
 /** zoneGroupOf returns the first private DNS zone group that a job has still to wait for. @param {Job} job */
 const zoneGroupOf = ({ definition, steps }) => (definition?.zoneGroups || []).slice(-steps.filter((step) => step === 'WaitForZoneGroup').length)[0];
 
+/** sendFor sends a job's request, unless the user has canceled the job meanwhile. @param {Job} job @param {Parameters<typeof send>} request */
+async function sendFor(job, ...request) {
+  if (job.error) return;
+  job.sent = true;
+  await send(...request);
+}
+
 /**
  * requestSteps are the steps that change something. A step is repeated after a lost response, so it
- * skips a change that the snapshot already shows.
- * @type {Record<string, (job: Job, now: Snapshot) => Promise<void>>}
+ * skips a change that the snapshot already shows. It returns 'later' if it has to wait.
+ * @type {Record<string, (job: Job, now: Snapshot) => Promise<'later' | void>>}
  */
 const requestSteps = {
   async DeleteEndpoint(job, now) {
     const state = endpointIn(job, now)?.provisioningState;
     if (!state || state === 'Deleting') return;
     await checkStillUnwanted(job);
-    await send('DELETE', azurePath(job.id));
+    await sendFor(job, 'DELETE', azurePath(job.id));
   },
   async Unregister(job, now) {
     const listed = now.connections.find((c) => `${registrations(c)}/${c.id}` === job.registration);
     if (!listed || listed.state === 'DELETING') return;
     await checkStillUnwanted(job);
-    await send('DELETE', job.registration);
+    await sendFor(job, 'DELETE', job.registration);
   },
-  async CreateEndpoint(job) {
-    const state = endpointIn(job, await call('GET', 'snapshot'))?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
+  async CreateEndpoint(job, now) {
+    if (!endpointIn(job, now) && mustWaitForAddress(job, now)) return 'later';
+    const fresh = await call('GET', 'snapshot'), state = endpointIn(job, fresh)?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
+    if (!state && mustWaitForAddress(job, fresh)) return 'later';
     if (state) await checkDefinition(job);
-    if (!state || state === 'Failed') await send('PUT', azurePath(job.id), job.definition?.body);
+    if (!state || state === 'Failed') await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
   },
   async CreateZoneGroup(job) {
     const { path, body } = zoneGroupOf(job);
-    await send('PUT', path, body);
+    await sendFor(job, 'PUT', path, body);
   },
   async Accept(job, now) {
-    if (registrationIn(job, now)?.state === 'DISCOVERED') await send('POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+    if (registrationIn(job, now)?.state === 'DISCOVERED') await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
   },
 };
 
@@ -196,8 +222,7 @@ const waitSteps = {
 export async function takeSteps(job, now) {
   while (job.steps.length && await waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
   const request = requestSteps[job.steps[0]];
-  if (!request) return false;
-  await request(job, now);
+  if (!request || await request(job, now) === 'later') return false;
   job.steps.shift();
   return true;
 }

@@ -3,17 +3,22 @@
 import { call, messageOf, Refusal } from './api.js';
 import { planJob, takeSteps } from './job-steps.js';
 import { say, setTasks, store } from './store.js';
-import { nameOf, namesOf } from './rows.js';
+import { many, nameOf, namesOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
  * @typedef {import('./job-steps.js').Job} Job
+ * @typedef {{key: string, name: string, action: import('./store.js').Action, reason: string}} Setback
  */
 
 const jobsKey = 'privatelinksim-jobs', retryPause = 3000;
 
-/** total and failed count the jobs since none was running. @type {{world?: number, list: Job[], total: number, failed: number}} */
-let queue = JSON.parse(sessionStorage.getItem(jobsKey) || '{"list":[],"total":0,"failed":0}');
+/** noBatch is the initial record of a batch, which is all jobs since none was running. done has those that changed something. */
+const noBatch = () => ({ total: 0, failures: /** @type {Setback[]} */ ([]), done: /** @type {{name: string, action: import('./store.js').Action}[]} */ ([]) });
+
+/** @type {{world?: number, list: Job[]} & ReturnType<typeof noBatch>} */
+let queue = { list: [], ...noBatch(), ...JSON.parse(sessionStorage.getItem(jobsKey) || '{}') };
+for (const job of queue.list) job.key ||= job.id.toLowerCase(); // earlier releases stored no key
 
 /** jobs returns the unfinished jobs, including those that have stopped. */
 export const jobs = () => queue.list;
@@ -31,27 +36,49 @@ const startedJobs = () => jobs().filter((job) => !starting.has(job));
 
 /** jobProgress counts the jobs. fraction also includes the completed steps of unfinished jobs. */
 export function jobProgress() {
-  const { total, failed } = queue, running = runningJobs();
+  const { total } = queue, failed = queue.failures.length, running = runningJobs();
   const remaining = running.reduce((sum, job) => sum + (job.planned ? job.steps.length / job.planned : 1), 0);
   return { total, failed, finished: total - failed - running.length, fraction: total ? 1 - remaining / total : 0 };
 }
 
-/** @param {{id: string}[]} endpoints */
+/** jobFailures returns the failed jobs of the latest batch. The error of a single job fits in the bottom bar. */
+export const jobFailures = () => queue.total > 1 ? queue.failures : [];
+
+/** dismissFailures forgets the failures of a batch that has ended. */
+export function dismissFailures() {
+  Object.assign(queue, noBatch());
+  saveJobs(jobs());
+  say('');
+}
+
+/** @param {{key: string}[]} endpoints */
 function otherJobs(...endpoints) {
-  const keys = new Set(endpoints.map((e) => e.id.toLowerCase()));
-  return jobs().filter((job) => !keys.has(job.id.toLowerCase()));
+  const keys = new Set(endpoints.map((e) => e.key));
+  return jobs().filter((job) => !keys.has(job.key));
 }
 
 /** @param {import('./store.js').Action} action @param {Row} r @returns {Job} */
-function newJob(action, { id, target, subnetId, created, connection, here }) {
+function newJob(action, { id, key, target, subnetId, created, connection, here }) {
   const seen = { created, connection, here };
-  return { id, action, target, subnetId, seen, original: seen, steps: ['Plan'], registration: '', registrations: '' };
+  return { id, key, action, target, subnetId, seen, original: seen, steps: ['Plan'], registration: '', registrations: '' };
 }
 
 /** countJobs adds new jobs to the progress. @param {Job[]} added */
 function countJobs(added) {
-  if (!runningJobs().length) queue.total = queue.failed = 0;
+  if (!runningJobs().length) Object.assign(queue, noBatch());
   queue.total += added.length;
+}
+
+/** @type {Record<import('./store.js').Action, string>} */
+const doneLabels = { delete: 'Deleted', 're-create': 'Re-created', repair: 'Repaired', accept: 'Accepted' };
+
+/** reportEnd reports the result of a batch, if its last job has ended. */
+function reportEnd() {
+  const { total, done, failures } = queue, unneeded = total - done.length - failures.length;
+  if (runningJobs().length || total === 1 && failures.length) return;
+  const changes = [...Map.groupBy(done, (d) => d.action)].map(([action, list]) => `${doneLabels[action]} ${list.length === 1 ? list[0].name : many(list.length, 'endpoint')}.`);
+  const parts = [...changes, unneeded && `${many(unneeded, 'endpoint')} needed no change.`, failures.length && `${failures.length} of ${total} failed: ${namesOf(failures)}.`];
+  say(parts.filter(Boolean).join(' '), failures.length ? 'bad' : 'good');
 }
 
 /**
@@ -61,7 +88,7 @@ function countJobs(added) {
  * @param {Row[]} rows
  */
 export async function act(action, rows) {
-  const taken = new Set(jobs().map((job) => job.id.toLowerCase()));
+  const taken = new Set(jobs().map((job) => job.key));
   const added = rows.filter((r) => !taken.has(r.key)).map((r) => newJob(action, r));
   countJobs(added);
   if (added.length === 1) await startJob(added[0]);
@@ -72,15 +99,18 @@ export async function act(action, rows) {
 /** retryJobs continues stopped re-creations with the definitions that they have kept. @param {Row[]} rows */
 export function retryJobs(rows) {
   const added = rows.map((r) => {
-    const job = newJob('re-create', r), { target, definition, original } = r.task || job;
-    return { ...job, target, definition, original, retried: true };
+    const job = newJob('re-create', r), { target, definition, original, subnetId } = r.task || job;
+    return { ...job, target, definition, original, subnetId, retried: true };
   });
   countJobs(added);
   saveJobs([...otherJobs(...rows), ...added]);
 }
 
 /** discardJobs forgets stopped re-creations and their definitions. @param {Row[]} rows */
-export const discardJobs = (rows) => saveJobs(otherJobs(...rows));
+export function discardJobs(rows) {
+  if (!runningJobs().length) queue.failures = queue.failures.filter((f) => !rows.some((r) => r.key === f.key));
+  saveJobs(otherJobs(...rows));
+}
 
 /** hasDefinition reports whether a job is a re-creation that has read the endpoint's settings. @param {Job} job */
 const hasDefinition = (job) => job.action === 're-create' && Boolean(job.definition);
@@ -88,8 +118,21 @@ const hasDefinition = (job) => job.action === 're-create' && Boolean(job.definit
 /** failJob ends a job. If the old endpoint is gone and the new one is incomplete, the job only stops. @param {Job} job @param {unknown} e */
 function failJob(job, e) {
   const deleted = job.retried || !job.steps.includes('WaitForEndpoint'), complete = job.steps[0] === 'Accept';
-  queue.failed++;
+  queue.failures.push({ key: job.key, name: nameOf(job.id), action: job.action, reason: messageOf(e) });
   saveJobs([...otherJobs(job), ...hasDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
+}
+
+/** stopJobs ends the running jobs, and returns their names. Re-creations keep their settings for a retry. @param {string} reason */
+function stopJobs(reason) {
+  const running = runningJobs();
+  for (const job of running) job.error = reason; // also stops a step that is in flight
+  saveJobs(jobs().filter(hasDefinition).map((job) => ({ ...job })));
+  return namesOf(running.map((job) => ({ name: nameOf(job.id) })));
+}
+
+/** cancelJobs stops the running jobs at the user's request. */
+export function cancelJobs() {
+  say(`Canceled the remaining steps for ${stopJobs('You canceled it.')}. Requests that were already sent still take effect.`, 'busy');
 }
 
 /**
@@ -98,8 +141,10 @@ function failJob(job, e) {
  */
 function interruptJobs() {
   const names = namesOf(jobs().map((job) => ({ name: nameOf(job.id) })));
-  saveJobs(store.wasReset ? [] : jobs().filter(hasDefinition).map((job) => ({ ...job, error: 'The server restarted.' })));
-  if (names) say(store.wasReset ? `The simulator state was replaced, which canceled the changes to ${names}.` : `The server restarted, which stopped the changes to ${names}.`, true);
+  Object.assign(queue, noBatch());
+  stopJobs('The server restarted.');
+  if (store.wasReset) saveJobs([]);
+  if (names) say(store.wasReset ? `The simulator state was replaced, which canceled the changes to ${names}.` : `The server restarted, which stopped the changes to ${names}.`, 'bad');
 }
 
 /** stepJob plans a job if necessary, and takes its next steps. @param {Job} job @param {import('./store.js').Snapshot} now */
@@ -110,6 +155,10 @@ async function stepJob(job, now) {
     if (job.definition) saveJobs(jobs()); // a reload during the deletion must find the definition
   }
   if (await takeSteps(job, now)) rerun = true; // a request that changed nothing causes no event
+  if (job.steps.length || job.error) return;
+  if (job.sent) queue.done.push({ name: nameOf(job.id), action: job.action });
+  saveJobs(jobs());
+  reportEnd();
 }
 
 /** permanent reports whether repeating a request would not help. Faults do not affect planning. @param {unknown} e @param {Job} job */
@@ -175,11 +224,12 @@ async function stepJobs() {
       if (!jobs().includes(job)) continue; // interrupted meanwhile
       if (!permanent(e, job)) {
         saveJobs([...otherJobs(job), job]); // the other jobs go first next time
-        say(`Could not ${what} yet, and will try again. ${messageOf(e)}`);
+        say(`Could not ${what} yet, and will try again. ${messageOf(e)}`, 'busy');
         return false;
       }
       failJob(job, e);
-      say(`${queue.total > 1 ? `${queue.failed} of ${queue.total} failed. ` : ''}Could not ${what}. ${messageOf(e)}`, true);
+      say(`${queue.total > 1 ? `${queue.failures.length} of ${queue.total} failed. ` : ''}Could not ${what}. ${messageOf(e)}`, 'bad');
+      reportEnd();
     }
     if (job.steps.join() !== before) saveJobs(jobs());
   }

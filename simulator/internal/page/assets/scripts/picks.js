@@ -1,7 +1,7 @@
 // The selected endpoints.
 import { go, link, read, within } from './routing.js';
 import { changed, say, store } from './store.js';
-import { find, isBroken, namesOf, shownBy } from './rows.js';
+import { endpoints, find, isBroken, namesOf, shownBy } from './rows.js';
 
 /** @typedef {import('./rows.js').Row} Row */
 
@@ -10,6 +10,9 @@ export function selectRows(rows) {
   store.picked = new Map(rows.map((r) => [r.key, r]));
   changed();
 }
+
+/** selectableRows returns the rows that a filter shows and that have no job. @param {{only: string, text: string}} filter */
+export const selectableRows = (filter) => endpoints().filter((r) => shownBy(filter, r) && !r.task);
 
 /** choose selects rows and opens the confirmation for an action. @param {Row[]} rows @param {string} what */
 export function choose(rows, what) {

@@ -5,9 +5,11 @@ import { store } from './store.js';
  * @typedef {import('./store.js').Cluster} Cluster
  * @typedef {import('./store.js').NodeGroup} NodeGroup
  * @typedef {'bad' | 'wait' | 'busy' | 'good'} Tone
- * @typedef {{id: string, key: string, ref: string, name: string, word: string, tone: Tone, why: string, due: number, created?: string,
+ * @typedef {{id: string, key: string, ref: string, name: string, label: string, word: string, tone: Tone, why: string, due: number, created?: string,
  *   net: string, subnetId: string, location: string, address: string, target: string, provisioning: string, connection: string,
- *   here?: import('./store.js').Connection, cluster?: Cluster, group?: NodeGroup, text: string, task?: import('./store.js').Task}} Row
+ *   here?: import('./store.js').Connection, cluster?: Cluster, group?: NodeGroup, text: string, task?: import('./store.js').Task, flawed: boolean}} Row
+ * key is the lower-case resource ID, with a suffix for a stray registration. label is the name, with
+ * the resource group if the name is ambiguous. flawed reports whether the endpoint is broken, even during a job.
  */
 
 /** tones are the groups of states, most urgent first. @type {Record<Tone, string>} */
@@ -56,24 +58,40 @@ export function endpoints() {
     const owner = owners.get(p.id.toLowerCase());
     if (owner) owners.set(p.alias.toLowerCase(), owner);
   }
+  /** @type {(listed: import('./store.js').Connection[], home?: string) => Row[]} */
+  const strays = (listed, home) => listed.filter((c) => c.nodeGroupId !== home)
+    .map((c) => rowOf({ id: c.endpointId }, c, owners.get(c.nodeGroupId), `${c.endpointId.toLowerCase()}@${c.nodeGroupId}`));
   const registered = Map.groupBy(s.connections, (c) => c.endpointId.toLowerCase());
-  const names = new Map();
-  const all = s.privateEndpoints.map((e) => {
+  const all = s.privateEndpoints.flatMap((e) => {
     const key = e.id.toLowerCase(), owner = owners.get(e.target.toLowerCase()), listed = registered.get(key) || [];
-    const here = listed.findLast((c) => c.nodeGroupId === owner?.group.id) || listed.at(-1);
+    const here = listed.findLast((c) => !owner || c.nodeGroupId === owner.group.id), home = owner || owners.get(here?.nodeGroupId || '');
     registered.delete(key);
-    return rowOf(e, here, here ? owners.get(here.nodeGroupId) : owner);
+    return [rowOf(e, here, home), ...strays(listed, home?.group.id)];
   });
-  for (const [c] of registered.values()) all.push(rowOf({ id: c.endpointId }, c, owners.get(c.nodeGroupId)));
+  for (const listed of registered.values()) all.push(rowOf({ id: listed[0].endpointId }, listed[0], owners.get(listed[0].nodeGroupId)), ...strays(listed, listed[0].nodeGroupId));
   // An endpoint that is being re-created keeps its row while neither cloud has it.
   const listed = new Set(all.map((r) => r.key));
   for (const [key, task] of store.tasks) if (task.action === 're-create' && !listed.has(key)) all.push(rowOf(task, undefined, owners.get(task.target.toLowerCase())));
-  for (const r of all) names.set(r.name, (names.get(r.name) || 0) + 1);
-  for (const r of all) if (names.get(r.name) > 1) r.ref = r.id; // a name alone would be ambiguous
+  for (const namesakes of Map.groupBy(all, (r) => r.name).values()) if (namesakes.length > 1) distinguish(namesakes);
   byName = new Map(all.flatMap((r) => [[r.ref, r], [r.key, r]]));
   byNetwork = Map.groupBy(s.privateEndpoints, (e) => networkOf(e.subnetId).toLowerCase());
   rows = all.sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone) || a.name.localeCompare(b.name));
   return rows;
+}
+
+/** isStray reports whether a row is a registration at another node group than its endpoint's. @param {{id: string, key: string}} r */
+export const isStray = (r) => r.key !== r.id.toLowerCase();
+
+/** @param {string} id */
+const resourceGroupOf = (id) => id.split('/')[4] || '';
+
+/** distinguish gives rows that share a name a unique reference, and a label that tells them apart. @param {Row[]} namesakes */
+function distinguish(namesakes) {
+  const groups = new Set(namesakes.map((r) => resourceGroupOf(r.id).toLowerCase()));
+  for (const r of namesakes) {
+    r.ref = isStray(r) ? r.key : r.id;
+    r.label = `${r.name} (${groups.size > 1 ? resourceGroupOf(r.id) : r.cluster?.displayName})`;
+  }
 }
 
 /** find returns the row for a name or resource ID. @param {string | undefined} ref */
@@ -87,19 +105,21 @@ export function find(ref) {
  * @param {Partial<import('./store.js').PrivateEndpoint> & {id: string}} e
  * @param {import('./store.js').Connection | undefined} here
  * @param {{cluster: Cluster, group: NodeGroup} | undefined} owner
+ * @param {string} [key]
  * @returns {Row}
  */
-function rowOf(e, here, owner) {
-  const key = e.id.toLowerCase(), times = store.times.get(key), name = nameOf(e.id);
+function rowOf(e, here, owner, key = e.id.toLowerCase()) {
+  const times = store.times.get(key), name = nameOf(e.id);
   const r = {
-    id: e.id, key, ref: name, name, subnetId: e.subnetId || '', net: netOf(e.subnetId || ''), location: e.location || '', target: e.target || '',
+    id: e.id, key, ref: name, name, label: name, subnetId: e.subnetId || '', net: netOf(e.subnetId || ''), location: e.location || '', target: e.target || '',
     address: e.privateIpAddress || here?.privateIpAddress || '', provisioning: e.provisioningState || '', connection: e.connectionStatus || '',
     here, ...owner, created: times?.createdAt, due: times?.dueAt ? Date.parse(times.dueAt) : 0,
   };
-  const task = store.tasks.get(key), state = stateOf(r, store.verdicts[key]), resourceGroup = e.id.split('/')[4];
+  const task = store.tasks.get(key), state = stateOf(r, store.verdicts[key]), flawed = isBroken({ word: state[0], tone: state[1] });
   const [word, tone, why] = task ? stateDuring(task, state) : state;
-  const text = [r.name, resourceGroup, word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
-  return { ...r, word, tone, why, text, task, due: tone === 'bad' ? 0 : r.due }; // waiting does not make a broken endpoint ready
+  const text = [r.name, resourceGroupOf(e.id), word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
+  const neverReady = tone === 'bad' || word === 'Pending' && isPaused(r.cluster); // by waiting alone
+  return { ...r, word, tone, why, text, task, flawed, due: neverReady ? 0 : r.due };
 }
 
 /**
@@ -117,7 +137,7 @@ function stateDuring(task, state) {
 /** isPaused reports whether a cluster is pausing, paused or resuming. @param {Cluster | undefined} cluster */
 export const isPaused = (cluster) => ['PAUSING', 'PAUSED', 'RESUMING'].includes(cluster?.state || '');
 
-/** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {Row} r */
+/** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {{word: string, tone: Tone}} r */
 export const isBroken = (r) => r.tone === 'bad' && !['Cluster paused', 'Unreachable', 'Unfinished'].includes(r.word);
 
 /** obstacleOf returns why an endpoint could not be connected to its target now, or "". @param {Row} r */
@@ -136,6 +156,26 @@ export function renewalObstacleOf(r) {
   const { full, most } = store.faults.settings?.endpointLimit || {}, present = byNetwork.get(networkOf(r.subnetId).toLowerCase())?.length || 0;
   return obstacleOf(r) || (full || most && present > most ? 'Its virtual network is full.' : '');
 }
+
+/** hasStaticAddress reports whether the settings that a job has kept ask for an IP address. @param {import('./store.js').Task} task */
+export const hasStaticAddress = ({ definition }) => Boolean(definition?.body.properties.ipConfigurations.some((/** @type {any} */ c) => c.properties.privateIPAddress));
+
+/**
+ * vacancyIn returns a re-creation whose static IP address is free in a subnet, preferring one that has
+ * stopped. Azure could give that address to the next endpoint that does not ask for one.
+ * @param {string} subnetId
+ * @param {import('./store.js').Snapshot | null} [snapshot]
+ */
+export function vacancyIn(subnetId, snapshot = store.snapshot) {
+  const statics = [...store.tasks.values()].filter((task) => hasStaticAddress(task) && task.subnetId.toLowerCase() === subnetId.toLowerCase());
+  if (!statics.length) return undefined;
+  const present = new Set(snapshot?.privateEndpoints.filter((e) => e.provisioningState !== 'Deleting').map((e) => e.id.toLowerCase()));
+  const vacant = statics.filter((task) => !present.has(task.key));
+  return vacant.find((task) => task.error) || vacant[0];
+}
+
+/** addressAtRisk explains why no other endpoint may be created during a vacancy. @param {import('./store.js').Task} vacancy */
+export const addressAtRisk = (vacancy) => `A new endpoint could take the static IP address of ${nameOf(vacancy.id)}, whose re-creation has not finished.`;
 
 /** repairable reports whether a broken endpoint can be kept, because its connection can still be approved. @param {Row} r */
 export const repairable = (r) => isBroken(r) && r.connection === 'Pending' && Boolean(r.group) && !obstacleOf(r);
@@ -161,7 +201,7 @@ const byOwner = 'by the cluster owner';
 /**
  * stateOf returns an endpoint's state, its group, and the reason. The server's verdict decides
  * whether the endpoint works. The other cases only name the state of an endpoint that does not.
- * @param {Omit<Row, 'word' | 'tone' | 'why' | 'text'>} r
+ * @param {Omit<Row, 'word' | 'tone' | 'why' | 'text' | 'flawed'>} r
  * @param {import('./store.js').Judgment | undefined} verdict
  * @returns {[string, Tone, string]}
  */
@@ -177,7 +217,7 @@ function stateOf({ provisioning, connection, here, address, cluster, group }, ve
   if (status === 'FAILED') return ['Failed', 'bad', here?.message || 'TiDB Cloud could not accept it'];
   if (['Rejected', 'Disconnected', 'Removed'].includes(connection)) return [connection, 'bad', cluster ? byOwner : 'by the service owner'];
   if (!group) return connection === 'Approved' ? ['Approved', 'good', ''] : ['Pending', 'busy', 'waiting for approval'];
-  if (status === 'PENDING') return ['Pending', 'busy', ''];
+  if (status === 'PENDING') return ['Pending', 'busy', isPaused(cluster) ? 'its cluster is paused' : ''];
   if (status === 'DISCOVERED') return ['Discovered', 'wait', 'waiting to be accepted'];
   if (status !== 'ACTIVE') return ['Pending', 'busy', 'waiting to be discovered'];
   if (connection !== 'Approved') return ['Replaced', 'bad', 're-created after it was accepted'];
@@ -210,5 +250,5 @@ export const matches = (text, filter) => filter.toLowerCase().split(/\s+/).every
 export const shownBy = ({ only, text }, r) => (!only || r.tone === only) && text.toLowerCase().split(/\s+/).every((w) =>
   r.text.includes(w) || w === r.cluster?.id || r.here?.host.startsWith(w) || w.startsWith('/subscriptions/') && r.key.startsWith(w));
 
-/** namesOf lists the first four names. @param {{name: string}[]} list */
-export const namesOf = (list) => list.slice(0, 4).map((r) => r.name).join(', ') + (list.length > 4 ? ` and ${list.length - 4} more` : '');
+/** namesOf lists the first four names. @param {{name: string, label?: string}[]} list */
+export const namesOf = (list) => list.slice(0, 4).map((r) => r.label || r.name).join(', ') + (list.length > 4 ? ` and ${list.length - 4} more` : '');

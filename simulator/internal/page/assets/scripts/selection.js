@@ -1,9 +1,9 @@
 // Bulk actions on the selected endpoints, and the "Clean up" panel.
 import { html, useEffect } from '../preact-htm.js';
 import { go, within } from './routing.js';
-import { act } from './jobs.js';
+import { act, jobs } from './jobs.js';
 import { Do, Head, Mark } from './components.js';
-import { selectRows } from './picks.js';
+import { selectableRows, selectRows } from './picks.js';
 import { now, say, useStore } from './store.js';
 import { actionLabels, endpoints, many, namesOf, renewable, repairable, shownBy } from './rows.js';
 import { loss } from './verdict.js';
@@ -17,7 +17,7 @@ import { loss } from './verdict.js';
 const begin = (action, rows) => async () => {
   await act(action, rows);
   selectRows([]);
-  say(`Started ${actionLabels[action].toLowerCase()} ${rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint')}`);
+  if (jobs().some((job) => !job.error)) say(`Started ${actionLabels[action].toLowerCase()} ${rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint')}`, 'busy');
   go(within('endpoints'));
 };
 
@@ -44,8 +44,10 @@ export function Selection({ at }) {
   const one = rows.length === 1, them = one ? rows[0].name : many(rows.length, 'endpoint');
   const renewed = rows.filter(renewable);
   const anew = (/** @type {string} */ kind) => html`<${Do} kind=${kind} does=${begin('re-create', renewed)}>Re-create${kind && ` ${one ? them : renewed.length}`}<//>`;
-  const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.name}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
-  const head = html`<${Head} back=${within('endpoints')}>Selection<//>`;
+  const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.label}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
+  const all = selectableRows(at);
+  const selectAll = !what && all.length > rows.length && html`<button type="button" class="plain small" onClick=${() => selectRows(all)}>Select all ${all.length}</button>`;
+  const head = html`<${Head} back=${within('endpoints')} more=${selectAll}>Selection<//>`;
   if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>${hidden}`;
   if (what === 'accept') {
     return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${hidden}

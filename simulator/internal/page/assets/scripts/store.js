@@ -4,27 +4,28 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
- * @typedef {{world: number, version: number, entries: number, clock: Clock, pace: number}} Status
+ * @typedef {{world: number, version: number, entries: number, replayed?: number, clock: Clock, pace: number}} Status
  * @typedef {{id: string, serviceId: string, serviceState: string, serviceDnsName: string}} NodeGroup
  * @typedef {{id: string, displayName: string, regionId: string, state: string, nodeGroups: NodeGroup[]}} Cluster
  * @typedef {{id: string, location: string, provisioningState: string, privateIpAddress: string, target: string, connectionStatus: string, subnetId: string}} PrivateEndpoint
  * @typedef {{id: string, clusterId: string, nodeGroupId: string, endpointId: string, privateIpAddress: string, state: string, message: string, host: string}} Connection
  * @typedef {{subnetIds: string[], privateEndpoints: PrivateEndpoint[], privateLinkServices: {id: string, alias: string}[], clusters: Cluster[], connections: Connection[]}} Snapshot
  * @typedef {{Number: number, Time: string, Cloud: string, Method: string, Path: string, Query: string, Status: number, Fault: string, Behind: number,
- *   Resource: string, From: string, To: string, Caller?: string, Command?: string, Arguments?: string, Cause?: number, FaultID?: string, ValidateOnly?: boolean}} Entry
+ *   Resource: string, From: string, To: string, Caller?: string, Command?: string, Arguments?: string, Cause?: number, FaultID?: string, FailureID?: string,
+ *   ValidateOnly?: boolean, Waiting?: boolean, GaveUp?: boolean}} Entry
  * @typedef {{id: string, kind: string, method?: string, operation?: string, path?: string, status?: number, code?: string, cloud?: string, delay?: string, retryAfter?: string, times: number, skip?: number,
  *   later?: boolean, met: number, fired: number, callers?: string[], since?: string, until?: string, over?: boolean}} Fault
  * @typedef {{id: string, command: string, target: string, message: string}} Failure
  * @typedef {{until?: string, azure?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance
  * @typedef {{faults: Fault[], failures: Failure[], settings?: {readLag?: Hindrance, endpointLimit?: Hindrance}}} Faults
- * @typedef {{text: string, bad?: boolean}} Message
+ * @typedef {{text: string, tone: 'good' | 'busy' | 'bad'}} Message
  * @typedef {{works: boolean, reason?: string}} Judgment
  * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
- * @typedef {{body: unknown, zoneGroups: {path: string, body: unknown}[]}} Definition
+ * @typedef {{body: any, zoneGroups: {path: string, body: unknown}[]}} Definition
  * @typedef {{created?: string, connection: string, here?: Connection}} Seen
  * A Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
  * original is the endpoint as the user saw it before the first attempt.
- * @typedef {{id: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, error?: string}} Task
+ * @typedef {{id: string, key: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, error?: string}} Task
  */
 
 export const store = {
@@ -42,7 +43,7 @@ export const store = {
   routes: /** @type {string[]} */ ([]),
   owners: /** @type {Map<string, string>} */ (new Map()), // endpoint ID by TiDB Cloud's connection ID
   picked: /** @type {Map<string, import('./rows.js').Row>} */ (new Map()), // the selected endpoints as they were when selected, by key
-  tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by lower-case endpoint ID
+  tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by the key of the row
   file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
 };
@@ -77,9 +78,9 @@ let runningTasks = new Map();
  * @param {Task[]} tasks
  */
 export function setTasks(tasks) {
-  const added = tasks.some((task) => runningTasks.get(task.id.toLowerCase()) !== task);
+  const added = tasks.some((task) => runningTasks.get(task.key) !== task);
   if (!added && tasks.length === runningTasks.size) return;
-  runningTasks = new Map(tasks.map((task) => [task.id.toLowerCase(), task]));
+  runningTasks = new Map(tasks.map((task) => [task.key, task]));
   void refresh();
   if (!added) return;
   store.tasks = new Map([...store.tasks, ...runningTasks]);
@@ -88,11 +89,11 @@ export function setTasks(tasks) {
 
 let fading = 0;
 
-/** say shows a message in the bottom bar. An error stays until it is dismissed, and other messages stay for 6 seconds. @param {string} text @param {boolean} [bad] */
-export function say(text, bad = false) {
+/** say shows a message in the bottom bar. An error stays until it is dismissed, and other messages stay for 6 seconds. @param {string} text @param {Message['tone']} [tone] */
+export function say(text, tone = 'good') {
   clearTimeout(fading);
-  store.message = text ? { text, bad } : null;
-  if (text && !bad) fading = setTimeout(() => say(''), 6000);
+  store.message = text ? { text, tone } : null;
+  if (text && tone !== 'bad') fading = setTimeout(() => say(''), 6000);
   changed();
 }
 
@@ -102,6 +103,9 @@ export function now() {
   if (!c) return 0;
   return Date.parse(c.now) + ((store.live ? performance.now() : store.lost) - store.heard) * c.speed;
 }
+
+/** readsAreStale reports whether a read can show an earlier state. */
+export const readsAreStale = () => Boolean(store.faults.settings?.readLag);
 
 /** persons converts real milliseconds to simulated milliseconds. @param {number} ms */
 export const persons = (ms) => Math.round(ms * (store.status?.pace || 1));
@@ -131,7 +135,7 @@ export function listen() {
     const another = last?.world !== store.status.world;
     if (another) {
       store.wasReset = store.live; // a restart ends the stream
-      if (store.message?.bad) store.message = null; // it is about the previous state
+      if (store.message?.tone === 'bad') store.message = null; // it is about the previous state
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
@@ -158,7 +162,7 @@ async function refused() {
     const response = await fetch('/_sim/events', { signal: controller.signal });
     if (!response.ok) {
       refusedWith = (await response.json()).error.message;
-      say(refusedWith, true);
+      say(refusedWith, 'bad');
     }
   } catch { /* reported by the next attempt */ } finally {
     controller.abort();
@@ -187,7 +191,7 @@ async function refresh() {
       await readAll();
       changed();
     } catch (e) {
-      if (!(e instanceof Silence)) say(messageOf(e), true); // the bottom bar already reports a lost connection
+      if (!(e instanceof Silence)) say(messageOf(e), 'bad'); // the bottom bar already reports a lost connection
     }
     for (const done of waiting) done();
     await new Promise((done) => { setTimeout(done, 200); });
@@ -195,9 +199,15 @@ async function refresh() {
   loading = false;
 }
 
+/** settledUpTo returns the number up to which the stored entries are final. An entry changes when its client stops waiting. */
+function settledUpTo() {
+  const waiting = store.entries.find((e) => e.Waiting);
+  return waiting ? waiting.Number - 1 : store.entries.at(-1)?.Number || 0;
+}
+
 /** newEntries reads the journal entries that the event stream has announced. @returns {Promise<Entry[]>} */
 async function newEntries() {
-  const after = store.entries.at(-1)?.Number || 0;
+  const after = settledUpTo();
   if ((store.status?.entries || 0) <= after) return [];
   try {
     return (await call('GET', 'journal?after=' + after)).entries;
@@ -229,7 +239,7 @@ const most = 100000; // journal entries to keep, ten times the default of privat
 /** @param {Entry[]} fresh */
 function keep(fresh) {
   if (!fresh.length) return;
-  const last = store.entries.at(-1)?.Number || 0;
-  if (fresh[0].Number > last + 1) store.entries = []; // the journal dropped entries that the UI never received
-  store.entries = store.entries.concat(fresh.filter((e) => e.Number > last)).slice(-most);
+  const first = fresh[0].Number;
+  if (first > settledUpTo() + 1) store.entries = []; // the journal dropped entries that the UI never received
+  store.entries = store.entries.filter((e) => e.Number < first).concat(fresh).slice(-most);
 }

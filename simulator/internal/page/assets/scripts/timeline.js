@@ -1,12 +1,11 @@
 // The timeline of requests and commands, each with its effects nested below it.
 import { html, useRef, useState } from '../preact-htm.js';
 import { link, within } from './routing.js';
-import { brokenStates, changes, deeds, failed, folded } from './entries.js';
+import { brokenStates, deeds, failed, folded, isReplayed, shownDeeds } from './entries.js';
 import { Bar, useLatest } from './list.js';
 import { Icon } from './components.js';
 import { store, useStore } from './store.js';
 import { clockTime, dayName, span } from './time.js';
-import { matches } from './rows.js';
 import { Sentence } from './summary.js';
 
 const page = 100; // number of entries shown initially
@@ -15,16 +14,16 @@ const page = 100; // number of entries shown initially
 export function Timeline({ at }) {
   useStore();
   const [n, more] = useState(page);
-  const all = deeds(), wrong = all.filter(failed);
+  const shown = shownDeeds(at), wrong = deeds().filter(failed);
   const ref = useRef(/** @type {HTMLElement | null} */ (null));
-  const [list, newer, letIn] = useLatest(at.only === 'all' ? all : at.only === 'failed' ? folded(wrong) : changes(), ref);
-  const found = at.text ? list.filter((d) => matches(d.text, at.text)) : list, chosen = Number(at.parts[0]);
+  const [found, newer, letIn] = useLatest(at.only === 'all' ? shown : folded(shown), ref);
+  const chosen = Number(at.parts[0]);
   const first = store.entries[0]?.Number || 1;
   if (!store.snapshot) return html`<div class="list"><p class="empty">Connecting…</p></div>`;
   /** @type {[string, import('./entries.js').Deed[]][]} */
   const days = [];
   for (const d of found.slice(0, n)) {
-    const day = dayName(d.at);
+    const day = dayName(d.at) + (isReplayed(d.number) ? ', rebuilt from a state file' : '');
     if (days.at(-1)?.[0] !== day) days.push([day, []]);
     days.at(-1)?.[1].push(d);
   }

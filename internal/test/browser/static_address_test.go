@@ -1,0 +1,78 @@
+package browser
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// firstAddress is the IP address that Azure chooses first in the world's subnet.
+const firstAddress = "10.0.0.4"
+
+// addAppAndDB adds db, which needs firstAddress, and app, whose IP address Azure chooses.
+func (w *world) addAppAndDB(appState, dbState simulator.EndpointState) {
+	w.Helper()
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"db","subnetId":%q,"state":%q,"privateIpAddress":%q}`, w.subnet, dbState, firstAddress))
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"app","subnetId":%q,"state":%q}`, w.subnet, appState))
+}
+
+// isIdle is true if no job is running.
+const isIdle = `!document.querySelector('.progress progress')`
+
+func (w *world) wantAppAndDB() {
+	w.Helper()
+	w.settle()
+	if got, want := w.status("app")+" "+w.status("db"), "ACTIVE ACTIVE"; got != want {
+		w.Fatalf("app and db are %q, want %q", got, want)
+	}
+	if got := w.address("db"); got != firstAddress {
+		w.Errorf("db has the IP address %s, want %s", got, firstAddress)
+	}
+}
+
+func TestBulkRecreationKeepsStaticAddresses(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	states := []simulator.EndpointState{simulator.EndpointStateFailed, simulator.EndpointStateWrongAddress}
+	for _, appState := range states {
+		for _, dbState := range states {
+			t.Run(fmt.Sprintf("app=%s,db=%s", appState, dbState), func(t *testing.T) {
+				t.Parallel()
+				w := newServedWorld(t)
+				w.addAppAndDB(appState, dbState)
+				b := open(t, w.page(""))
+				b.click("Select app")
+				b.click("Select db")
+				b.verdict("2 endpoints selected")
+				b.click("Re-create")
+				b.sees("0 of 2 done")
+				b.settleUntil(w, isIdle)
+				w.wantAppAndDB()
+				b.quiet()
+			})
+		}
+	}
+}
+
+func TestStoppedRecreationKeepsItsStaticAddressFree(t *testing.T) {
+	t.Parallel()
+	const atRisk = "A new endpoint could take the static IP address of db"
+	w := newWorld(t, nil)
+	w.addAppAndDB(simulator.EndpointStateRejected, simulator.EndpointStateRejected)
+	w.post("faults", `{"method":"PUT","path":"privateEndpoints/db","status":409}`)
+	b := open(t, w.page(""))
+	b.click("Re-create…")
+	b.click("Re-create 2")
+	b.settleUntil(w, `document.querySelector('.progress')?.innerText.startsWith('2 re-creations did not finish')`)
+	b.sees(atRisk)
+	b.review("stopped")
+	b.click("New endpoint")
+	b.click("Continue")
+	b.until(`document.querySelector('.now .main').disabled && document.querySelector('.now').innerText.includes('` + atRisk + `')`)
+	b.click("Review")
+	b.click("Retry")
+	b.settleUntil(w, heading+` === 'All endpoints are working'`)
+	w.wantAppAndDB()
+	b.quiet()
+}

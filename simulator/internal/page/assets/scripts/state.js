@@ -1,0 +1,101 @@
+// Saving, loading and resetting the simulator state.
+import { html } from '../preact-htm.js';
+import { actives } from './active-faults.js';
+import { ask, call, messageOf, Refusal } from './api.js';
+import { Do, Head } from './components.js';
+import { CopyEnvironment } from './connect.js';
+import { jobs } from './jobs.js';
+import { go, within } from './routing.js';
+import { endpoints, many } from './rows.js';
+import { changed, say, store, useStore } from './store.js';
+
+/**
+ * loaded is what the last load did. faults are the names of those that the file has kept active.
+ * @type {{name: string, faults: string[], variables: string[], resumed: boolean} | null}
+ */
+let loaded = null;
+
+/** save downloads the simulator state as a file. */
+export async function save() {
+  const file = document.createElement('a'), text = await ask('GET', 'state').catch((e) => {
+    throw e instanceof Refusal ? new Refusal(`Could not save the state. ${e.message}`) : e;
+  });
+  file.href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+  file.download = 'privatelinksim.json';
+  file.click();
+  setTimeout(() => URL.revokeObjectURL(file.href), 60000);
+}
+
+/** chooseFile opens the confirmation for the selected state file. @param {HTMLInputElement} input */
+export function chooseFile(input) {
+  store.file = input.files?.[0] || null;
+  input.value = '';
+  loaded = null;
+  changed();
+  if (store.file) go(within('load'));
+}
+
+/** variables returns the lines that set the server's environment variables. */
+const variables = async () => store.routes.includes('GET /_sim/environment') ? (await ask('GET', 'environment')).split('\n') : [];
+
+/** replaceState sends a request that replaces the simulator state, and returns the names of the variables that it has changed. @param {() => Promise<unknown>} request */
+async function replaceState(request) {
+  const before = await variables();
+  await request();
+  const after = await variables(), differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
+  return [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
+}
+
+/** load replaces the simulator state with a file. @param {File} file */
+async function load(file) {
+  const wasPaused = store.status?.clock.paused;
+  const changedVariables = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
+    throw new Error(`Could not load ${file.name}. ${messageOf(e)}`);
+  });
+  const [faults, clock] = await Promise.all([call('GET', 'faults'), call('GET', 'clock')]);
+  loaded = { name: file.name, faults: actives(faults).map((a) => a.name), variables: changedVariables, resumed: Boolean(wasPaused && !clock.paused) };
+  store.file = null;
+  changed();
+}
+
+/** reset restores the initial state. If that cancels jobs, their message stays. */
+async function reset() {
+  const cancels = jobs().length > 0, changedVariables = await replaceState(() => call('POST', 'reset'));
+  if (changedVariables.length) say(`The simulator was reset. Copy the variables again, because ${changedVariables.length} of them changed.`, 'bad');
+  else if (!cancels) say('The simulator was reset');
+  go('#/endpoints');
+}
+
+/** replaced describes what a reset or a load removes. */
+const replaced = () => `${many(endpoints().length, 'endpoint')}, the timeline and all other simulator state. ${
+  jobs().length ? `It also cancels this tab’s unfinished changes to ${many(jobs().length, 'endpoint')}. ` : ''}Client credentials remain valid.`;
+
+const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`;
+
+/** Loaded reports what a load did. @param {NonNullable<typeof loaded>} result */
+function Loaded({ name, faults, variables: names, resumed }) {
+  const effects = [
+    ['Variables', names.length ? `These have changed, so copy the variables again: ${names.join(', ')}.` : 'The variables are unchanged.'],
+    ['Faults', faults.length ? `Request faults were cleared. The file keeps these active: ${faults.join('; ')}.` : 'No fault is active.'],
+    ['Clock', `The clock continues from the saved time.${resumed ? ' It was paused, and is now running.' : ''}`],
+    ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
+  ];
+  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'Your clients need the new variables, although their old credentials remain valid.' : 'Your clients can continue.'}</p>
+    ${names.length > 0 && html`<${CopyEnvironment}/>`}
+    <section><ul class="todo">${effects.map(([title, text]) => html`<li key=${title} class="one"><span><b>${title}</b><span class="soft">${text}</span></span></li>`)}</ul></section>`;
+}
+
+/** Load asks for confirmation before it replaces the simulator state, and then reports the result. */
+export function Load() {
+  const { file } = useStore(), head = html`<${Head} back=${within('endpoints')}>Load<//>`;
+  if (loaded) return html`${head}<div role="status"><${Loaded} ...${loaded}/></div>`;
+  if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
+  return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
+    <p class="cause">This replaces ${replaced()} The IDs in your environment variables can change.</p>
+    <${Do} key=${file.name} kind="main danger" does=${() => load(file)} more=${saveFirst()}>Replace state<//>`;
+}
+
+/** Reset asks for confirmation before it resets the simulator. */
+export const Reset = () => html`<${Head} back=${within('endpoints')}>Reset<//><h2 class="verdict">Reset the simulator?</h2>
+  <p class="cause">This deletes ${replaced()}</p>
+  <${Do} kind="main danger" does=${reset} more=${saveFirst()}>Reset simulator<//>`;
