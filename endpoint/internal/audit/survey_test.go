@@ -105,13 +105,13 @@ func TestAuditListsTheClusterIfAnyProjectIsDenied(t *testing.T) {
 	})
 }
 
-// The deadline passes while the second subscription is listed.
+// The time runs out while the second subscription is listed.
 func TestAuditReturnsItsFindingsAfterItsDeadline(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := fixture.ForTest(t, &endpointtest.Options{EndpointState: simulator.EndpointStateDisconnected})
 		slow := c.Simulator.AddSubscription(simulator.AzureRoleOwner)
-		fixture.Check(t, c.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "/subscriptions/" + slow + "/**", Delay: time.Hour}))
+		fixture.Check(t, c.Simulator.InjectFault(simulator.Fault{Kind: simulator.FaultKindDelayReply, Path: "/subscriptions/" + slow + "/**", Delay: time.Hour, Times: -1}))
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
 		scope := endpoint.AuditScope{SubscriptionIDs: []string{c.Spec.SubnetID.SubscriptionID, slow}, ClusterIDs: []string{c.Spec.NodeGroup.Cluster}}
