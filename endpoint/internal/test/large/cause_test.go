@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -20,6 +21,7 @@ func (o *organization) failOperations(method, code string) {
 
 func TestFailedOperationReportsAzuresReason(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	slow := simulator.DefaultDurations()
 	slow.PrivateEndpoint, slow.Delete = 5*time.Minute, 5*time.Minute
 	for situation, test := range map[string]struct {
@@ -34,7 +36,7 @@ func TestFailedOperationReportsAzuresReason(t *testing.T) {
 	} {
 		for name, newManager := range managers {
 			for _, method := range []string{http.MethodPut, http.MethodDelete} {
-				run(t, situation+"/"+name+"/"+method, test.options, func(t *testing.T, o *organization) {
+				add(cases, situation+"/"+name+"/"+method, test.options, func(t *testing.T, o *organization) {
 					var err error
 					if ctx := o.within(24 * time.Hour); method == http.MethodPut {
 						o.failOperations(method, "NewReason")
@@ -57,14 +59,16 @@ func TestFailedOperationReportsAzuresReason(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 // A second client takes over after some calls, and its attempts fail for another reason. The first client then
 // makes the call that gives up.
 func TestFailedOperationLacksAnEarlierReason(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for calls := 1; calls < 40; calls += 3 {
-		run(t, fmt.Sprint(calls), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprint(calls), simulator.Options{}, func(t *testing.T, o *organization) {
 			state := ""
 			call := func(client *endpoint.Client) error {
 				result, err := client.Reconcile(t.Context(), o.Spec, &endpoint.ReconcileOptions{State: state})
@@ -88,4 +92,5 @@ func TestFailedOperationLacksAnEarlierReason(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -36,9 +37,9 @@ type organization struct {
 	mu          sync.Mutex // guards longestStep
 }
 
-// run runs a subtest with a new organization in virtual time.
-func run(t *testing.T, name string, options simulator.Options, test func(*testing.T, *organization)) {
-	t.Run(name, func(t *testing.T) {
+// add adds a case that runs with a new organization in virtual time.
+func add(cases *testsize.Cases, name string, options simulator.Options, test func(*testing.T, *organization)) {
+	cases.Add(name, func(t *testing.T) {
 		t.Parallel()
 		synctest.Test(t, func(t *testing.T) {
 			options.Latency, options.JournalLimit = 200*time.Millisecond, -1

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -52,21 +53,23 @@ var sickParts = map[string]struct {
 }
 
 // eachOutage runs a test for each sick part, symptom and size. The sick region comes first in every order. The timeout
-// is what the rate limit needs for the projects, plus two minutes for one sick part or four for several.
+// is what the rate limit needs for the projects, plus two minutes, plus the longest first try of each further cluster.
 func eachOutage(t *testing.T, test func(ctx context.Context, o *organization, part string, sick, healthy region)) {
+	cases := testsize.Table(t)
 	for name, part := range sickParts {
 		for symptom := range symptoms {
 			for _, projects := range sizes {
-				run(t, fmt.Sprint(name, "/", symptom, "/", projects), simulator.Options{}, func(_ *testing.T, o *organization) {
+				add(cases, fmt.Sprint(name, "/", symptom, "/", projects), simulator.Options{}, func(_ *testing.T, o *organization) {
 					sick, healthy := o.addRegion("ailing", "1100", part.clusters, 20), o.addRegion("healthy", "5500", 2, 12)
 					o.addProjects(projects - 3)
 					o.sicken(part.text(sick), symptom)
-					minutes := projects/100 + 2*min(part.clusters, 2)
+					minutes := projects/100 + 2 + part.clusters/2
 					test(o.within(time.Duration(minutes)*time.Minute), o, name, sick, healthy)
 				})
 			}
 		}
 	}
+	cases.Run()
 }
 
 func TestListBesideAnOutage(t *testing.T) {
@@ -79,14 +82,16 @@ func TestListBesideAnOutage(t *testing.T) {
 
 func TestListOfSelectedClustersBesideAnOutage(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for symptom := range symptoms {
-		run(t, symptom, simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, symptom, simulator.Options{}, func(t *testing.T, o *organization) {
 			sick, healthy := o.addRegion("ailing", "1100", 10, 20), o.addRegion("healthy", "5500", 2, 12)
 			o.sicken("/clusters/1100", symptom)
 			all, err := o.Client.List(o.within(2*time.Minute), &endpoint.ListOptions{ClusterIDs: append(sick.clusters, healthy.clusters...)})
 			wantPartialList(t, all, err, len(healthy.endpoints))
 		})
 	}
+	cases.Run()
 }
 
 func wantPartialList(t *testing.T, all []endpoint.Listed, err error, healthy int) {
@@ -106,8 +111,9 @@ func wantPartialList(t *testing.T, all []endpoint.Listed, err error, healthy int
 
 func TestListReportsItsUnreadProjects(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for n, format := range map[int]string{1: "project %s was not read", 2: "2 projects were not read, including %s"} {
-		run(t, fmt.Sprint(n), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprint(n), simulator.Options{}, func(t *testing.T, o *organization) {
 			first, second := o.Simulator.AddProject("first"), o.Simulator.AddProject("second")
 			o.symptom, o.sick = symptoms["unavailable"], func(r *http.Request) bool {
 				project := r.URL.Query().Get("projectId")
@@ -118,6 +124,7 @@ func TestListReportsItsUnreadProjects(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 // The healthy region has one rejected endpoint, and one that was deleted only in Azure.
@@ -160,8 +167,9 @@ func (o *organization) deleteInAzure(id string) {
 
 func TestHealthyListRepeatsNoRequest(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, projects := range sizes {
-		run(t, fmt.Sprint(projects), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprint(projects), simulator.Options{}, func(t *testing.T, o *organization) {
 			o.addRegion("east", "1100", 10, 20)
 			o.addRegion("west", "5500", 2, 12)
 			o.addProjects(projects - 3)
@@ -178,11 +186,13 @@ func TestHealthyListRepeatsNoRequest(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 func TestOutageOfEveryProjectEndsTheWalk(t *testing.T) {
 	t.Parallel()
-	run(t, "unavailable", simulator.Options{}, func(t *testing.T, o *organization) {
+	cases := testsize.Table(t)
+	add(cases, "unavailable", simulator.Options{}, func(t *testing.T, o *organization) {
 		o.addProjects(59)
 		o.sicken("projectId=", "unavailable")
 		_, err := o.Client.List(t.Context(), nil)
@@ -191,4 +201,5 @@ func TestOutageOfEveryProjectEndsTheWalk(t *testing.T) {
 			t.Errorf("got %v after %d requests, want the outage after 8", err, o.tidb.Load())
 		}
 	})
+	cases.Run()
 }

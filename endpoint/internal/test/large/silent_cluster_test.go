@@ -9,6 +9,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -30,8 +31,9 @@ func (o *organization) failover(silent int) (specs []endpoint.Spec) {
 
 func TestSilentClusterDoesNotDelayABatch(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, test := range []struct{ silent, concurrency, projects int }{{20, 0, 5}, {20, 0, 60}, {20, 0, 300}, {200, 0, 5}, {20, 2, 5}} {
-		run(t, fmt.Sprintf("%+v", test), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprintf("%+v", test), simulator.Options{}, func(t *testing.T, o *organization) {
 			o.addProjects(test.projects - 1)
 			specs, start := o.failover(test.silent), time.Now()
 			var connected int
@@ -49,11 +51,13 @@ func TestSilentClusterDoesNotDelayABatch(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }
 
 func TestSilentClusterDoesNotDelayASavedFleet(t *testing.T) {
 	t.Parallel()
-	run(t, "steps", simulator.Options{}, func(t *testing.T, o *organization) {
+	cases := testsize.Table(t)
+	add(cases, "steps", simulator.Options{}, func(t *testing.T, o *organization) {
 		fleet, start := new(endpoint.Fleet), time.Now()
 		fixture.Check(t, fleet.Set(o.failover(20)...))
 		for ctx := o.within(time.Hour); ; fleet = fixture.Reloaded(t, fleet) {
@@ -68,12 +72,14 @@ func TestSilentClusterDoesNotDelayASavedFleet(t *testing.T) {
 			t.Errorf("the healthy members were ready after %v, want 6 minutes", took)
 		}
 	})
+	cases.Run()
 }
 
 func TestSilentClusterDoesNotStopAFleetFile(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, silent := range []int{20, 100} {
-		run(t, fmt.Sprint(silent), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprint(silent), simulator.Options{}, func(t *testing.T, o *organization) {
 			file := &fleetfile.File{Name: "shop"}
 			for _, spec := range o.failover(silent) {
 				file.Endpoints = append(file.Endpoints, fleetfile.Entry{Endpoint: spec.EndpointID.Name, Cluster: spec.NodeGroup.Cluster, Subnet: spec.SubnetID.String()})
@@ -93,4 +99,5 @@ func TestSilentClusterDoesNotStopAFleetFile(t *testing.T) {
 			}
 		})
 	}
+	cases.Run()
 }

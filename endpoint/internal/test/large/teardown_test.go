@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -36,9 +37,10 @@ func (o *organization) measure(teardown func() error) error {
 
 func TestTeardownOfRecordedEndpoints(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, newManager := range managers {
 		for _, projects := range append([]int{90, 91, 1000}, sizes...) {
-			run(t, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
+			add(cases, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
 				m := newManager(o, o.addEndpoints(20), 0)
 				fixture.Check(t, m.connect(t.Context()))
 				o.deleteCluster(projects)
@@ -50,14 +52,16 @@ func TestTeardownOfRecordedEndpoints(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 // Nothing shows that the cluster ID is right, so only a search of every project permits the deletion.
 func TestTeardownOfUnrecordedEndpoints(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, newManager := range managers {
 		for _, projects := range sizes {
-			run(t, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
+			add(cases, fmt.Sprint(name, "/", projects), simulator.Options{}, func(t *testing.T, o *organization) {
 				specs := o.addEndpoints(2)
 				m := newManager(o, specs, 0)
 				o.deleteCluster(projects)
@@ -75,6 +79,7 @@ func TestTeardownOfUnrecordedEndpoints(t *testing.T) {
 			})
 		}
 	}
+	cases.Run()
 }
 
 func wantAdviceToDisconnect(t *testing.T, err error, endpoints int) {
@@ -92,8 +97,9 @@ func wantAdviceToDisconnect(t *testing.T, err error, endpoints int) {
 
 func TestTeardownByDisconnectSearchesTwice(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for _, projects := range sizes {
-		run(t, fmt.Sprint(projects), simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, fmt.Sprint(projects), simulator.Options{}, func(t *testing.T, o *organization) {
 			spec := o.addEndpoints(1)[0]
 			o.deleteCluster(projects)
 			fixture.Check(t, o.measure(func() error { return o.Client.Disconnect(t.Context(), spec, nil) }))
@@ -103,16 +109,18 @@ func TestTeardownByDisconnectSearchesTwice(t *testing.T) {
 			o.wantEndpoints(0)
 		})
 	}
+	cases.Run()
 }
 
 // Somebody re-creates the endpoint for another cluster during the teardown, and it works at once. Azure's reads
 // still show its dead predecessor.
 func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, newManager := range managers {
 		for _, projects := range sizes {
 			for _, after := range []time.Duration{15 * time.Second, time.Minute, 95 * time.Second} {
-				run(t, fmt.Sprint(name, "/", projects, "/", after), simulator.Options{Record: true}, func(t *testing.T, o *organization) {
+				add(cases, fmt.Sprint(name, "/", projects, "/", after), simulator.Options{Record: true}, func(t *testing.T, o *organization) {
 					specs := o.addEndpoints(1)
 					m := newManager(o, specs, 0)
 					fixture.Check(t, m.connect(t.Context()))
@@ -132,6 +140,7 @@ func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 			}
 		}
 	}
+	cases.Run()
 }
 
 // recreate replaces the only private endpoint with an Active endpoint of a cluster.
@@ -147,8 +156,9 @@ func (o *organization) recreate(spec endpoint.Spec, cluster string) {
 
 func TestTeardownDeletesNothingBesideAFailingProject(t *testing.T) {
 	t.Parallel()
+	cases := testsize.Table(t)
 	for name, newManager := range managers {
-		run(t, name, simulator.Options{}, func(t *testing.T, o *organization) {
+		add(cases, name, simulator.Options{}, func(t *testing.T, o *organization) {
 			m := newManager(o, o.addEndpoints(1), 0)
 			fixture.Check(t, m.connect(t.Context()))
 			o.deleteCluster(5)
@@ -159,4 +169,5 @@ func TestTeardownDeletesNothingBesideAFailingProject(t *testing.T) {
 			o.wantEndpoints(1)
 		})
 	}
+	cases.Run()
 }
