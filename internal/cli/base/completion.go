@@ -36,6 +36,9 @@ func (a *App) offer(find func(ctx context.Context, s *session.Session) []string)
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		defer s.Close() //nolint:errcheck // nothing has changed
+		if a.markConflicts(ctx, s, clusterFlagOf(c)) != nil {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
 		return find(ctx, s), cobra.ShellCompDirectiveNoFileComp
 	}
 }
@@ -117,6 +120,9 @@ func (a *App) offerProfiles(*cobra.Command, []string, string) ([]string, cobra.S
 func subnetNames(ctx context.Context, s *session.Session) (all []string) {
 	if s.Defaults.Subnet != "" {
 		all = append(all, s.Defaults.Subnet)
+	}
+	if s.Defaults.SubscriptionErr != nil {
+		return all
 	}
 	endpoints, _ := inventory.List(ctx, s.Azure, inventory.Scope{SubscriptionID: s.Defaults.Subscription}) // a partial list is still useful
 	for _, e := range endpoints {

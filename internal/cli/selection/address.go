@@ -38,6 +38,9 @@ func (a address) searchScope() locate.Names {
 
 func newAddress(d locate.Defaults, n locate.Names, p locate.Properties, text string) (a address, err error) {
 	a = address{flags: n, byName: locate.NameAlone(text)}
+	if a.byName && p.Subnet == "" && n.Subscription == "" && d.SubscriptionErr != nil {
+		return a, d.SubscriptionErr // the search for namesakes would cover the default subscription
+	}
 	knowsGroup := n.Subscription != "" && cmp.Or(n.ResourceGroup, d.ResourceGroup) != ""
 	usesProfileSubnet := a.byName && p.Subnet == "" && !knowsGroup
 	profileHasSubnetID := d.Subnet != "" && !locate.ShortSubnet(d.Subnet)

@@ -41,6 +41,9 @@ func (n Names) Scope() string {
 // Shortest returns the endpoint's name if a command with the flags n and w would resolve it to id, and
 // id otherwise.
 func (n Names) Shortest(d Defaults, w Properties, listed []endpoint.Connection, id string) string {
+	if n.Subscription == "" && d.SubscriptionErr != nil {
+		return id // a deletion would search the default subscription for the name
+	}
 	name := failure.LastSegment(id)
 	located, err := n.Locate(d, w, name)
 	if err == nil && strings.EqualFold(located.String(), id) {
