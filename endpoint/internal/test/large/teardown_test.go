@@ -10,7 +10,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // deleteCluster deletes the first cluster of an organization with that many projects, and restarts the counts.
@@ -117,10 +119,12 @@ func TestTeardownByDisconnectSearchesTwice(t *testing.T) {
 func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 	t.Parallel()
 	cases := testsize.Table(t)
+	durations := simulator.DefaultDurations()
+	durations.Acceptance = time.Second
 	for name, newManager := range managers {
 		for _, projects := range sizes {
-			for _, after := range []time.Duration{15 * time.Second, time.Minute, 95 * time.Second} {
-				add(cases, fmt.Sprint(name, "/", projects, "/", after), simulator.Options{Record: true}, func(t *testing.T, o *organization) {
+			for _, after := range []time.Duration{15 * time.Second, time.Minute} {
+				add(cases, fmt.Sprint(name, "/", projects, "/", after), simulator.Options{Record: true, Durations: durations}, func(t *testing.T, o *organization) {
 					specs := o.addEndpoints(1)
 					m := newManager(o, specs, 0)
 					fixture.Check(t, m.connect(t.Context()))
@@ -130,11 +134,10 @@ func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 					done := make(chan error)
 					go func() { done <- m.remove(o.within(time.Hour)) }()
 					time.Sleep(after)
-					o.recreate(specs[0], other.ClusterID)
-					if err := <-done; err != nil && !errors.Is(err, endpoint.ErrMismatch) {
-						t.Errorf("got %v, want a mismatch or success", err)
+					o.recreate(specs[0], other)
+					if err := <-done; !errors.Is(err, endpoint.ErrMismatch) {
+						t.Errorf("got %v, want a mismatch", err)
 					}
-					time.Sleep(time.Minute) // a deletion would have finished
 					o.wantEndpoints(1)
 				})
 			}
@@ -143,14 +146,25 @@ func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 	cases.Run()
 }
 
-// recreate replaces the only private endpoint with an Active endpoint of a cluster.
-func (o *organization) recreate(spec endpoint.Spec, cluster string) {
-	_, err := o.Azure.BeginDeletePrivateEndpoint(o.t.Context(), spec.EndpointID, nil)
-	fixture.Check(o.t, err)
-	for len(o.Simulator.Snapshot().PrivateEndpoints) > 0 { // a poller's reads would lag
-		time.Sleep(time.Second)
+// recreate replaces the only private endpoint, and registers the new one with a cluster. It sends requests, because
+// the simulator's setup methods do not lag. It watches the snapshot, because a poller's reads would lag.
+func (o *organization) recreate(spec endpoint.Spec, cluster simulator.ClusterIDs) {
+	ctx := o.t.Context()
+	await := func(done func([]simulator.PrivateEndpointSnapshot) bool) {
+		for !done(o.Simulator.Snapshot().PrivateEndpoints) {
+			time.Sleep(time.Second)
+		}
 	}
-	_, err = o.Simulator.AddEndpoint(simulator.Endpoint{Name: spec.EndpointID.Name, SubnetID: spec.SubnetID.String(), ClusterID: cluster})
+	o.deleteInAzure(spec.EndpointID.String())
+	await(func(all []simulator.PrivateEndpointSnapshot) bool { return len(all) == 0 })
+	service, err := privatelink.ParsePrivateLinkServiceID(cluster.ServiceID)
+	fixture.Check(o.t, err)
+	_, err = o.Azure.BeginCreatePrivateEndpoint(ctx, spec.EndpointID, privatelink.PrivateEndpointParameters{Location: "eastus2", SubnetID: spec.SubnetID, Service: service}, nil)
+	fixture.Check(o.t, err)
+	await(func(all []simulator.PrivateEndpointSnapshot) bool { return all[0].ProvisioningState == "Succeeded" })
+	address := o.Simulator.Snapshot().PrivateEndpoints[0].PrivateIPAddress
+	_, err = o.TiDB.CreatePrivateEndpointConnection(ctx, cluster.ClusterID, cluster.NodeGroupID,
+		tidbcloud.CreatePrivateEndpointConnectionParameters{EndpointID: spec.EndpointID.String(), PrivateIPAddress: address}, nil)
 	fixture.Check(o.t, err)
 }
 
