@@ -53,12 +53,13 @@ func (h *History) ExpectHandover(spec model.Spec) {
 func (h *History) ForgetOwner() { h.FormerOwner = ownertag.Tags{} }
 
 // Wanted returns what is left to do of a spec that connects. A finished handover is not repeated, because it would
-// undo a later one, or take a stranger's successor. A replacement that an earlier release began acts for its owner.
+// undo a later one, or take a stranger's successor. A run for which an earlier release has saved an owner acts for that
+// owner, because a lost step may have begun a replacement.
 func (s State) Wanted(spec model.Spec) model.Spec {
 	if s.HandedOver != "" {
 		spec.Adopt, spec.AdoptFrom = false, ""
 	}
-	if begun := s.Replaced > 0 || s.Deleted != (ActionSet{}); begun && s.FormerOwner.Fleet != "" {
+	if s.FormerOwner.Fleet != "" {
 		spec.Tags = s.FormerOwner.AddTo(spec.Tags)
 	}
 	return spec

@@ -1,6 +1,6 @@
-// Package replacement resumes the fleets and reconciliations that 4f40f9d1 saved during a replacement. That release
-// saved no settings, so the new endpoint must get them from Azure. Package loader cannot test this, because the rollback
-// check runs it with that release.
+// Package replacement resumes the fleets and reconciliations that earlier releases saved during a replacement.
+// 4f40f9d1 saved no settings, so the new endpoint must get them from Azure. 795fb88f replaced the endpoints of any owner.
+// Package loader cannot test this, because the rollback check runs it with an earlier release.
 package replacement
 
 import (
@@ -23,7 +23,7 @@ import (
 // moment has either a fleet, or a spec and a result of Reconcile.
 type moment struct {
 	State  json.RawMessage // of the simulator
-	Fleet  json.RawMessage
+	Fleet  json.RawMessage `json:",omitempty"`
 	Spec   endpoint.Spec
 	Result endpoint.Reconciliation
 }
@@ -33,6 +33,30 @@ func check(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func read[T any](t *testing.T, file string) (records []T) {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	check(t, err)
+	zip, err := gzip.NewReader(bytes.NewReader(data))
+	check(t, err)
+	check(t, json.NewDecoder(zip).Decode(&records))
+	if len(records) == 0 {
+		t.Fatalf("%s has no records", file)
+	}
+	return records
+}
+
+// load moves the clock of the synctest bubble to the time of a saved simulator, and then loads it.
+func load(t *testing.T, state json.RawMessage) *simulator.Simulator {
+	t.Helper()
+	sim, err := simulator.Load(bytes.NewReader(state), nil)
+	check(t, err)
+	time.Sleep(time.Until(sim.Now()))
+	sim, err = simulator.Load(bytes.NewReader(state), nil)
+	check(t, err)
+	return sim
 }
 
 func (m moment) finish(t *testing.T, client *endpoint.Client) {
@@ -74,28 +98,19 @@ func rejected(t *testing.T, sim *simulator.Simulator) (privatelink.PrivateEndpoi
 
 func TestReplacementResumesAndKeepsTags(t *testing.T) {
 	for _, name := range []string{"fleets", "reconciliations"} {
-		data, err := os.ReadFile("../4f40f9d1/data/" + name + ".json.gz")
-		check(t, err)
-		zip, err := gzip.NewReader(bytes.NewReader(data))
-		check(t, err)
-		var moments []moment
-		check(t, json.NewDecoder(zip).Decode(&moments))
 		tested := 0
-		for i, m := range moments {
+		for i, m := range read[moment](t, "../4f40f9d1/data/"+name+".json.gz") {
 			t.Run(fmt.Sprint(name, " after step ", i), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
-					sim, err := simulator.Load(bytes.NewReader(m.State), nil)
-					check(t, err)
-					time.Sleep(time.Until(sim.Now()))
-					sim, err = simulator.Load(bytes.NewReader(m.State), nil)
-					check(t, err)
+					sim := load(t, m.State)
 					id, ok := rejected(t, sim)
 					if !ok {
 						t.Skip("no endpoint awaits its deletion")
 					}
 					tested++
+					sim.ClearFaults() // the saved failure of an acceptance could meet any member
 					clouds := endpointtest.ForTest(t, &endpointtest.Options{World: sim})
-					_, err = clouds.Azure.BeginUpdatePrivateEndpointTags(t.Context(), id, map[string]string{"policy": "kept"}, nil)
+					_, err := clouds.Azure.BeginUpdatePrivateEndpointTags(t.Context(), id, map[string]string{"policy": "kept"}, nil)
 					check(t, err)
 					time.Sleep(time.Minute)
 
