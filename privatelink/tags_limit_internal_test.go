@@ -18,7 +18,7 @@ func TestTagLimitMentionsTheOwnershipTags(t *testing.T) {
 		t.Fatal(err)
 	}
 	tags["another"] = ""
-	const want = "use at most 48 tags, because a named fleet adds two ownership tags"
+	const want = "use at most 48 tags, because an owner, such as a named fleet, adds two ownership tags"
 	if err := checkTags(tags); !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -235,6 +236,58 @@ func TestAcceptCrashMatrix(t *testing.T) {
 		_, err := fixture.AcceptExisting(ctx, w.Client, w.Spec)
 		return err
 	}, func(t *testing.T, w *fixture.Clouds) { w.WantConnected(t) })
+}
+
+func TestHandoverCrashMatrix(t *testing.T) {
+	testsize.SkipIfShort(t)
+	t.Parallel()
+	for name, owners := range map[string]struct{ from, to string }{
+		"adoption": {"", "portal/payments"}, "transfer": {"fleetfile/shop", "portal/payments"}, "release": {"fleetfile/shop", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var want endpoint.EndpointSnapshot
+			crashMatrix(t, func(t *testing.T, w *fixture.Clouds) {
+				w.Spec.Owner = owners.from
+				want = w.Connect(t).Snapshot()
+				want.Owner = owners.to
+				w.Spec.Owner, w.Spec.Adopt, w.Spec.AdoptFrom = owners.to, owners.from == "", owners.from
+			}, fixture.Connectors()["Connect"], func(t *testing.T, w *fixture.Clouds) {
+				w.WantConnected(t)
+				w.Restart(t)
+				if got := w.Existing(t).Snapshot(); got.Owner != want.Owner || got.Connection != want.Connection {
+					t.Fatalf("got %+v, want %+v", got, want)
+				}
+			})
+		})
+	}
+}
+
+func TestOwnedReplacementCrashMatrix(t *testing.T) {
+	testsize.SkipIfShort(t)
+	t.Parallel()
+	crashMatrix(t, func(t *testing.T, w *fixture.Clouds) {
+		w.Spec.Owner, w.Spec.MaxReplacements = "portal/payments", 1
+		breakages["rejected"](t, w)
+	}, fixture.Connectors()["Connect"], func(t *testing.T, w *fixture.Clouds) {
+		w.WantConnected(t)
+		if got := ownertag.In(w.Tags(t)); got != w.Spec.Owner {
+			t.Fatalf("got the owner %q, want %q", got, w.Spec.Owner)
+		}
+	})
+}
+
+func TestDisconnectAllCrashMatrix(t *testing.T) {
+	testsize.SkipIfShort(t)
+	t.Parallel()
+	crashMatrix(t, func(t *testing.T, w *fixture.Clouds) {
+		w.Spec.Owner = "portal/payments"
+		w.Connect(t)
+	}, func(ctx context.Context, w *fixture.Clouds) (err error) {
+		for result := range w.Client.DisconnectAll(ctx, []endpoint.Spec{w.Spec}, nil) {
+			err = errors.Join(err, result.Err)
+		}
+		return err
+	}, func(t *testing.T, w *fixture.Clouds) { w.WantDisconnected(t) })
 }
 
 func TestDisconnectCrashMatrix(t *testing.T) {

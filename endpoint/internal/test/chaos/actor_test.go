@@ -13,6 +13,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -137,6 +138,15 @@ func (a actor) tag(id string) bool {
 func (a actor) tagged(id string) bool {
 	var now struct{ Tags map[string]string }
 	return a.azure(http.MethodGet, id, "", &now) == http.StatusOK && now.Tags[othersTag] == "yes"
+}
+
+// ownerOf returns the owner that an endpoint's tags record.
+func (a actor) ownerOf(id string) string {
+	token := must(a.w.sim.Credential().GetToken(context.Background(), policy.TokenRequestOptions{})) // a plan can outlast a token
+	a.token.Store(&token.Token)
+	var now struct{ Tags map[string]string }
+	a.azure(http.MethodGet, id, "", &now)
+	return ownertag.In(now.Tags)
 }
 
 // neighbour creates another endpoint to the same service in the same subnet.

@@ -15,6 +15,7 @@ type chaosPlan struct {
 	seed      uint64
 	verb      string
 	connected bool   // all endpoints are connected before the first fault
+	batch     bool   // Disconnect is DisconnectAll
 	clusters  []bool // whether each was just created
 	specs     []chaosSpec
 	faults    []chaosFault
@@ -30,6 +31,7 @@ type chaosPlan struct {
 type chaosSpec struct {
 	cluster, replacements int
 	tags, address         bool
+	owner, formerOwner    string // if they differ, the verb hands a connected endpoint over
 }
 
 // chaosFault is one fault, which begins with a request.
@@ -68,10 +70,24 @@ func drawChaos(seed uint64) chaosPlan {
 		p.faults = append(p.faults, drawFault(rand.New(rand.NewPCG(seed, uint64(i+1))), p))
 	}
 	p.letReplace()
+	p.addOwners(rand.New(rand.NewPCG(seed, everyone)))
 	if seed >= accountSeeds {
 		p.addAccountFault()
 	}
 	return p
+}
+
+// addOwners gives some specs an owner, and lets a verb that connects adopt, transfer or release their endpoints.
+func (p *chaosPlan) addOwners(r *rand.Rand) {
+	p.batch = p.verb == "Disconnect" && r.IntN(3) == 0
+	for i := range p.specs {
+		spec := &p.specs[i]
+		spec.owner = drawn(r, "", "portal/payments")
+		spec.formerOwner = spec.owner
+		if p.connected && p.verb != "Disconnect" {
+			spec.formerOwner = drawn(r, "", "portal/payments", "fleetfile/shop")
+		}
+	}
 }
 
 // letReplace lets the owner reject a connection that may be replaced, so that a fault of
@@ -126,7 +142,7 @@ func keeps(mask uint64, i int) bool { return mask>>i&1 == 1 }
 
 func (p chaosPlan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, connected before: %v, clusters just created: %v, TiDB Cloud: %+v\n", p.verb, p.connected, p.clusters, p.behavior)
+	fmt.Fprintf(&b, "%s, batch: %v, connected before: %v, clusters just created: %v, TiDB Cloud: %+v\n", p.verb, p.batch, p.connected, p.clusters, p.behavior)
 	for i, spec := range p.specs {
 		if keeps(p.keepSpecs, i) {
 			fmt.Fprintf(&b, "  spec %d: %+v\n", i, spec)

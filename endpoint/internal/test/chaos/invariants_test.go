@@ -198,6 +198,9 @@ func (w *chaosWorld) judgeEnd() {
 		case w.plan.verb != "Disconnect" && (!now.healthy() || len(now.connections) != 1):
 			w.fail("in the end %s is %+v with %d connections: %+v", id, now.endpoint, len(now.connections), now.connections)
 		}
+		if owner := w.other.ownerOf(id); now.endpoint != nil && owner != spec.Owner {
+			w.fail("in the end the owner of %s is %q, want %q", id, owner, spec.Owner)
+		}
 		if neighbour := w.truth(neighbourOf(id)); w.neighbours[neighbourOf(id)] && neighbour.endpoint == nil {
 			w.fail("somebody else's endpoint beside %s is gone", id)
 		}

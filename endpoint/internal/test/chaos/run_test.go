@@ -57,7 +57,8 @@ func (p chaosPlan) play(t *testing.T, verbose bool) (out chaosOutcome) {
 
 func (w *chaosWorld) play() {
 	if w.plan.connected {
-		w.kept(func(_ int, spec endpoint.Spec) {
+		w.kept(func(i int, spec endpoint.Spec) {
+			spec.Owner, spec.Adopt, spec.AdoptFrom = w.plan.specs[i].formerOwner, false, ""
 			if _, err := w.client.Connect(w.working, spec, nil); err != nil {
 				w.fail("before anything went wrong: %v", err)
 			}
@@ -117,6 +118,7 @@ func (w *chaosWorld) cure() {
 		w.curing.Store(true)
 		defer w.curing.Store(false)
 		w.note("remedy: Disconnect %s", spec.EndpointID.Name)
+		spec.Owner = w.other.ownerOf(spec.EndpointID.String()) // it may have broken before its handover
 		if err := w.client.Disconnect(w.working, spec, nil); err != nil {
 			w.note("which fails: %v", err) // an operation that was to fail may have been this one
 		}
@@ -144,15 +146,20 @@ func (w *chaosWorld) call() error {
 			w.recordError(err)
 		}
 	}
-	if w.plan.verb == "ConnectAll" {
-		var specs []endpoint.Spec
-		w.kept(func(_ int, spec endpoint.Spec) { specs = append(specs, spec) })
+	var specs []endpoint.Spec
+	w.kept(func(_ int, spec endpoint.Spec) { specs = append(specs, spec) })
+	switch {
+	case w.plan.verb == "ConnectAll":
 		for r := range w.client.ConnectAll(ctx, specs, nil) {
 			result(r.Spec, r.Err)
 		}
-	} else if w.plan.verb == "StepFleet" {
-		w.stepFleet(ctx, result)
-	} else {
+	case w.plan.batch:
+		for r := range w.client.DisconnectAll(ctx, specs, nil) {
+			result(r.Spec, r.Err)
+		}
+	case w.plan.verb == "StepFleet":
+		w.stepFleet(ctx, specs, result)
+	default:
 		w.kept(func(_ int, spec endpoint.Spec) { result(spec, w.one(ctx, spec)) })
 	}
 	if ctx.Err() != nil && w.working.Err() == nil {
@@ -173,9 +180,7 @@ func (w *chaosWorld) recordError(err error) {
 
 // stepFleet takes steps, each with a fleet that was encoded and decoded. One of which
 // the process forgot what it did is taken again from the same state.
-func (w *chaosWorld) stepFleet(ctx context.Context, result func(endpoint.Spec, error)) {
-	var specs []endpoint.Spec
-	w.kept(func(_ int, spec endpoint.Spec) { specs = append(specs, spec) })
+func (w *chaosWorld) stepFleet(ctx context.Context, specs []endpoint.Spec, result func(endpoint.Spec, error)) {
 	fleet := new(endpoint.Fleet)
 	if err := fleet.Set(specs...); err != nil {
 		w.fail("Set: %v", err)

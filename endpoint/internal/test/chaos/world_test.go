@@ -97,7 +97,10 @@ func newChaosWorld(p chaosPlan, verbose bool) *chaosWorld {
 		spec := endpoint.Spec{
 			NodeGroup:  endpoint.NodeGroupID{Cluster: w.clusters[drawn.cluster].ClusterID},
 			EndpointID: privatelink.PrivateEndpointID{SubscriptionID: w.sim.Account().SubscriptionID, ResourceGroupName: "network", Name: fmt.Sprintf("tidb%d", i)},
-			SubnetID:   subnet, MaxReplacements: drawn.replacements,
+			SubnetID:   subnet, MaxReplacements: drawn.replacements, Owner: drawn.owner,
+		}
+		if drawn.formerOwner != drawn.owner {
+			spec.Adopt, spec.AdoptFrom = drawn.formerOwner == "", drawn.formerOwner
 		}
 		if drawn.tags {
 			spec.Tags = map[string]string{"owner": "us"}

@@ -1,8 +1,8 @@
 // Package differential runs seeded random scripts against package endpoint, and checks the results
 // against what the simulated clouds really contain.
 //
-// A script has slow responses, other teams that reuse endpoint names, changing specs and tags, crashes
-// and restarts. Six drivers run each script and must agree: a fleet in memory, a fleet that a new
+// A script has slow responses, other teams that reuse endpoint names, changing specs, tags and owners,
+// crashes and restarts. Six drivers run each script and must agree: a fleet in memory, a fleet that a new
 // client reloads at every step, single calls of Connect and Disconnect, the four steps with Disconnect,
 // Reconcile with Disconnect, and Reconcile with ReconcileDisconnect.
 //

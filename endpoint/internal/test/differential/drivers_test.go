@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -23,6 +24,9 @@ type slot struct {
 	cut    bool   // the removal has deleted something
 	// loose means that drivers may differ from now on, unfinished that the program was stopped in the last round.
 	loose, unfinished bool
+
+	owner atomic.Int32 // of the private endpoint that Azure has now
+	asked ownership    // by the spec of the last round
 
 	kept    *endpoint.Endpoint // by the steps driver, from an earlier round
 	keptFor want

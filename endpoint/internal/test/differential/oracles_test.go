@@ -45,19 +45,24 @@ func (w *testbed) guard(r *http.Request) func() {
 	if s == nil {
 		return func() {}
 	}
-	t := w.truth(s.name)
+	t, written := w.truth(s.name), ownerIn(r)
 	return func() {
 		hit := r.Method == http.MethodDelete && t.works() && (inAzure || t.listed[t.target].ID == last)
 		fail := func(class string) { w.fail("ownership: "+class, "%s on pe%d: %v", r.Method, s.name, t) }
+		handsOver := r.Method == http.MethodPut && t.adoptable(s.want)
 		switch {
+		case r.Method == http.MethodPut && (s.want == nil || written != s.want.Ownership.Owner):
+			fail("writes another owner than the spec's")
+		case inAzure && t.exists() && !s.actsFor(t):
+			fail("changes an endpoint of another owner")
 		case r.Method == http.MethodPut && r.Header.Get("If-Match") == "" && t.ProvisioningState == "Succeeded" && s.listed && s.maker != "program":
 			fail("overwrites a listed endpoint")
-		case r.Method == http.MethodPut && t.works() && (!t.fits(s.want) || !s.want.UpdateTags):
+		case r.Method == http.MethodPut && t.works() && !handsOver && (!t.fits(s.want) || !s.want.UpdateTags):
 			fail("updates a working endpoint without being asked")
 		case hit && w.round.has("reader"):
 			fail("a reader's key cuts a connection")
 		case hit && s.old != nil && (t.fits(s.old) || t.fits(s.had)):
-		case hit && t.fits(s.want):
+		case hit && (t.fits(s.want) || t.adoptable(s.want)):
 			fail("deletes a working endpoint that is wanted")
 		case hit && s.old != nil && t.target == s.old.Target:
 			fail("deletes a working endpoint of another subnet")
@@ -65,6 +70,12 @@ func (w *testbed) guard(r *http.Request) func() {
 			fail("deletes a working endpoint of another node group")
 		case r.Method == http.MethodDelete && inAzure && s.old == nil && s.maker != "program" && t.madeAgain():
 			fail("deletes what somebody has created again") // see Spec.MaxReplacements
+		}
+		if r.Method == http.MethodPut {
+			s.owner.Store(int32(written))
+		}
+		if handsOver {
+			s.had = s.want
 		}
 		if s.cut = s.cut || r.Method == http.MethodDelete; r.Method == http.MethodPut && !t.exists() {
 			if s.maker = "program"; s.had == nil || !t.registered(s.had.Target) {
@@ -140,7 +151,7 @@ func (w *testbed) inspect() {
 // ask checks Plan and Inspect.
 func (w *testbed) ask(s *slot, t truth) {
 	ctx, spec, good := context.Background(), w.spec(s.name, *s.want), t.works() && t.fits(s.want)
-	if plan, err := w.process().Plan(ctx, spec, nil); (err == nil && (len(plan.Actions) == 0 || plan.Actions[0] == endpoint.ActionUpdateTags)) != good {
+	if plan, err := w.process().Plan(ctx, spec, nil); (err == nil && (len(plan.Actions) == 0 || plan.Actions[0] == endpoint.ActionUpdateTags)) != good && !t.adoptable(s.want) {
 		w.fail("report: Plan", "pe%d: %v; plan: %v, %v", s.name, t, plan.Actions, err)
 	}
 	network := w.Simulator.Network(spec.SubnetID.String())

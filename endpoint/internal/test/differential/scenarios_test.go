@@ -72,9 +72,9 @@ func TestFailFast(t *testing.T) {
 	t.Logf("%d of %d random scenarios with FailFast failed", failed, *count)
 }
 
-// withoutOverlap returns the script of a seed with distinct ranges, on which the cases below depend.
+// withoutOverlap returns the script of a seed with distinct ranges and no owners, on which the cases below depend.
 func withoutOverlap(seed uint64) script {
-	s := draw(seed)
+	s := drawWithoutOwners(seed)
 	s.Overlap = false
 	return s
 }
@@ -222,13 +222,15 @@ func (w *testbed) pass(d driver, events, racing []event) {
 	for _, s := range w.slots {
 		t, next := w.truth(s.name), cmp.Or(s.old, s.want)
 		// The spec has moved on, and so has the endpoint. A fleet knows more of that than a single call.
-		moved := s.had != nil && next != nil && (next.Target != s.had.Target || next.Subnet != s.had.Subnet) && !t.fits(s.had)
+		moved := s.had != nil && next != nil && !next.sameEndpoint(s.had) && !t.fits(s.had)
 		// A process that has not seen the old endpoint cannot tell a new endpoint at the same address from a stale read.
 		unknowable := t.madeAgain() && t.listed[t.target].PrivateIPAddress == t.PrivateIPAddress && (w.blocking() || s.hadID != t.listed[t.target].ID)
 		// A creation continues if an outage has kept the API key from being checked.
 		unchecked := w.round.has("reader") && w.round.has("unavailable")
+		// A blocking call repeats a handover that a fleet and Reconcile have finished.
+		repeated := t.adoptable(s.want) && s.want.Ownership == s.asked
 		w.locked(func() {
-			s.loose, s.listed = s.loose || moved || unknowable || unchecked, t.exists() && t.listed[t.target].State != ""
+			s.loose, s.listed = s.loose || moved || unknowable || unchecked || repeated, t.exists() && t.listed[t.target].State != ""
 		})
 	}
 	for range 4 {
@@ -249,6 +251,9 @@ func (w *testbed) pass(d driver, events, racing []event) {
 	}
 	for _, s := range w.slots {
 		s.loose, s.unfinished = s.loose || stopped, stopped
+		if s.want != nil {
+			s.asked = s.want.Ownership
+		}
 	}
 	w.crashIn = 0
 }

@@ -44,6 +44,7 @@ type want struct {
 	Spelling   int // bit 0: the default node group is not named; bit 1: capitals; bit 2: the endpoint's name alone
 	Tag        int // the value of the tag "team"; 0 for no tag
 	UpdateTags bool
+	Ownership  ownership
 }
 
 var (
@@ -54,6 +55,14 @@ var (
 )
 
 func draw(seed uint64) script {
+	s := drawWithoutOwners(seed)
+	if seed%2 == 0 {
+		s.addOwners(rand.New(rand.NewPCG(seed, 3)))
+	}
+	return s
+}
+
+func drawWithoutOwners(seed uint64) script {
 	r := rand.New(rand.NewPCG(seed, 1))
 	chance := func(percent int) bool { return r.IntN(100) < percent }
 	s := script{

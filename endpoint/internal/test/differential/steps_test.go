@@ -9,9 +9,12 @@ import (
 )
 
 // takeSteps connects an endpoint with the four steps. It calls Connect only for what they do not offer:
-// replacing the endpoint and updating its tags.
+// replacing the endpoint, updating its tags and handing it over.
 func (d *singleDriver) takeSteps(ctx context.Context, s *slot) (host string, err error) {
 	spec, before, reader := d.spec(s.name, *s.want), d.truth(s.name), d.round.has("reader")
+	if before.adoptable(s.want) {
+		return d.connect(ctx, spec, nil)
+	}
 	ep, err := d.activate(ctx, s, spec, before)
 	if s.kept, s.keptFor = ep, *s.want; reader || ctx.Err() != nil {
 		s.kept = nil // its client has the wrong API key, or its process has ended
@@ -31,7 +34,7 @@ func (d *singleDriver) takeSteps(ctx context.Context, s *slot) (host string, err
 // activate first tries the endpoint from an earlier round, whatever has happened to it since. In every
 // second round, it reads an existing endpoint instead of calling CreateEndpoint.
 func (d *singleDriver) activate(ctx context.Context, s *slot, spec endpoint.Spec, now truth) (*endpoint.Endpoint, error) {
-	usable := s.kept != nil && s.keptFor.Target == s.want.Target && s.keptFor.Subnet == s.want.Subnet && !d.round.has("reader")
+	usable := s.kept != nil && s.keptFor.sameEndpoint(s.want) && now.owner == s.want.Ownership.Owner && !d.round.has("reader")
 	if usable && fixture.Activate(ctx, s.kept) == nil {
 		return s.kept, nil
 	}

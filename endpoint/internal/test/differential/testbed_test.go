@@ -16,6 +16,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -107,11 +108,13 @@ func (w *testbed) spec(name int, wanted want) endpoint.Spec {
 	if spec.UpdateTags = wanted.UpdateTags; wanted.Tag > 0 {
 		spec.Tags = map[string]string{"team": strconv.Itoa(wanted.Tag)}
 	}
+	spec.Owner, spec.Adopt, spec.AdoptFrom = owners[wanted.Ownership.Owner], wanted.Ownership.Adopt, owners[wanted.Ownership.From]
 	if wanted.Spelling&1 != 0 && wanted.Target != 1 {
 		spec.NodeGroup.ID = ""
 	}
 	if wanted.Spelling&2 != 0 {
 		spec.EndpointID.Name, spec.SubnetID.Name = strings.ToUpper(spec.EndpointID.Name), strings.ToUpper(spec.SubnetID.Name)
+		spec.Owner = strings.ToUpper(spec.Owner)
 	}
 	if wanted.Spelling&4 != 0 {
 		spec.EndpointID = privatelink.PrivateEndpointID{Name: spec.EndpointID.Name}
@@ -122,7 +125,7 @@ func (w *testbed) spec(name int, wanted want) endpoint.Spec {
 // truth is what the clouds really have under a name.
 type truth struct {
 	simulator.PrivateEndpointSnapshot // zero if Azure has nothing
-	target, subnet                    int
+	target, subnet, owner             int
 	listed                            [4]simulator.ConnectionSnapshot // by target
 }
 
@@ -130,6 +133,7 @@ func (w *testbed) truth(name int) truth {
 	t, now, id := truth{}, w.Simulator.Snapshot(), w.id(name).String()
 	for _, pe := range now.PrivateEndpoints {
 		if strings.EqualFold(pe.ID, id) {
+			t.owner = int(w.slots[name].owner.Load())
 			if t.PrivateEndpointSnapshot = pe; !strings.EqualFold(pe.SubnetID, w.subnets[0].String()) {
 				t.subnet = 1
 			}
@@ -176,13 +180,13 @@ func (t truth) madeAgain() bool {
 
 // fits reports whether a spec describes the private endpoint.
 func (t truth) fits(w *want) bool {
-	return w != nil && t.exists() && t.target == w.Target && t.subnet == w.Subnet
+	return w != nil && t.exists() && t.target == w.Target && t.subnet == w.Subnet && t.owner == w.Ownership.Owner
 }
 
 func (t truth) String() string {
 	text := "no endpoint"
 	if t.exists() {
-		text = fmt.Sprintf("%s/%s from subnet %d to %d", t.ProvisioningState, t.ConnectionStatus, t.subnet, t.target)
+		text = fmt.Sprintf("%s/%s from subnet %d to %d, owner %d", t.ProvisioningState, t.ConnectionStatus, t.subnet, t.target, t.owner)
 	}
 	for i, c := range t.listed {
 		if t.registered(i) {
@@ -224,6 +228,7 @@ func (w *testbed) interfere(e event) {
 		Location: "eastus2", SubnetID: w.subnets[e.Want.Subnet], Service: must(privatelink.ParsePrivateLinkServiceID(to.service)),
 		PrivateIPAddress: fmt.Sprintf("10.%d.%d.%d", w.rangeOf(e.Want.Subnet), 100+w.at, 10+4*e.Name+e.N), Tags: map[string]string{"creator": "others"},
 	}
+	p.Tags = ownertag.For(owners[e.Want.Ownership.Owner], to.cluster, to.group).AddTo(p.Tags)
 	if e.N == 1 {
 		p.Service = must(privatelink.ParseAlias(to.alias))
 	}
@@ -233,6 +238,7 @@ func (w *testbed) interfere(e event) {
 	if _, err := w.Azure.BeginCreatePrivateEndpoint(ctx, id, p, nil); err != nil {
 		return
 	}
+	w.slots[e.Name].owner.Store(int32(e.Want.Ownership.Owner))
 	w.locked(func() { w.slots[e.Name].maker, w.slots[e.Name].listed = fmt.Sprint("others in round ", w.at), false })
 	if time.Sleep(time.Minute); e.Kind == "fail-acceptance" && e.At == 0 {
 		_ = sim.FailNextAcceptance(to.cluster, "no")
