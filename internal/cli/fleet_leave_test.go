@@ -2,12 +2,8 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -59,28 +55,11 @@ func (h *handover) writeEntries(entries string) {
 // runJob runs the job of docs/fleets/ci.md with further flags, and then the Go fleet.
 func (h *handover) runJob(flags string) {
 	h.play("> must fleet -f $DIR/shop --prune --max-deletions 1 --yes " + flags + "\n> wait 1h\n")
-	for range 3 {
+	for range 10 {
 		_, err := h.client.StepFleet(h.t.Context(), &h.successor, nil)
 		h.require(err)
 		h.play("> wait 1m\n")
 	}
-}
-
-// removeOwnershipTags sends the request of the manual's az command, which TestAzureCLI runs.
-func (h *handover) removeOwnershipTags() {
-	page, err := os.ReadFile(filepath.Join(testdata(h.t), "..", "..", "..", "docs", "fleets", "prune.md"))
-	h.require(err)
-	command := regexp.MustCompile(`az tag update --resource-id ENDPOINT_ID --operation (\w+) --tags (.+)`).FindStringSubmatch(string(page))
-	if command == nil {
-		h.t.Fatal("prune.md has no command that removes the ownership tags")
-	}
-	tags := map[string]string{}
-	for name := range strings.FieldsSeq(command[2]) {
-		tags[name] = ""
-	}
-	body, err := json.Marshal(map[string]any{"operation": command[1], "properties": map[string]any{"tags": tags}})
-	h.require(err)
-	h.play("> api PATCH <$SUB/network/reports>/providers/Microsoft.Resources/tags/default " + string(body) + "\n> wait 1m\n")
 }
 
 func (h *handover) isConnected() bool {
@@ -92,30 +71,34 @@ func (h *handover) isConnected() bool {
 	return err == nil
 }
 
-// The steps are those of "Hand an endpoint to another tool" in docs/fleets/prune.md. The job runs after each one.
+// The steps follow "Change an endpoint's owner" in docs/guides/adopt-endpoint.md. The job runs after each one.
 func TestEndpointLeavesAFleetFile(t *testing.T) {
 	t.Parallel()
+	const released, transferred = "--adopt-from fleetfile/shop", "--adopt-from fleetfile/shop --owner portal/reports"
 	for name, test := range map[string]struct {
-		removeTags bool
-		jobFlags   string
-		kept       bool
+		connectFlags, owner, adoptFrom string // the last two are those of the Go fleet
+		jobFlags                       string
+		kept                           bool
 	}{
-		"as documented":      {removeTags: true, kept: true},
-		"without step 1":     {},
-		"a job with --adopt": {removeTags: true, jobFlags: "--adopt"},
+		"released":                            {connectFlags: released, kept: true},
+		"transferred by the CLI":              {connectFlags: transferred, owner: "portal/reports", kept: true},
+		"taken by the Go fleet":               {owner: "portal/reports", adoptFrom: "fleetfile/shop", kept: true},
+		"without a handover":                  {},
+		"released, and a job with --adopt":    {connectFlags: released, jobFlags: "--adopt"},
+		"transferred, and a job with --adopt": {connectFlags: transferred, owner: "portal/reports", jobFlags: "--adopt", kept: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				h := newHandover(t)
-				if test.removeTags {
-					h.removeOwnershipTags()
-				}
+				h.play("> must connect <$SUB/network/reports> " + test.connectFlags + "\n")
 				h.runJob(test.jobFlags)
-				h.require(h.successor.Set(h.spec()))
+				spec := h.spec()
+				spec.Owner, spec.AdoptFrom = test.owner, test.adoptFrom
+				h.require(h.successor.Set(spec))
 				h.runJob(test.jobFlags)
-				if member, _ := h.successor.Member(h.spec().ID()); !member.Ready || !h.isConnected() {
-					t.Fatalf("before step 3, want a ready member and a working connection, got %+v", member)
+				if member, _ := h.successor.Member(spec.ID()); !member.Ready || !h.isConnected() {
+					t.Fatalf("while the file lists the endpoint, want a ready member and a working connection, got %+v", member)
 				}
 
 				h.writeEntries("{endpoint: orders}")

@@ -17,7 +17,6 @@ var azureCLIFourSteps = []azureCommand{
 // azureCLIAccepted go on where TiDB Cloud has accepted the endpoint.
 var azureCLIAccepted = []azureCommand{
 	{args: "network private-endpoint show -g $G -n to-tidb --query manualPrivateLinkServiceConnections[0].privateLinkServiceConnectionState.status", want: `"Approved"`},
-	// The second command is the one with which docs/fleets/prune.md hands an endpoint to another tool.
 	{args: "tag update --resource-id $ENDPOINT --operation Merge --tags team=data tidbprivatelink-fleet=shop tidbprivatelink-cluster=1"},
 	{args: "tag update --resource-id $ENDPOINT --operation Delete --tags tidbprivatelink-fleet tidbprivatelink-cluster --query properties.tags", want: `{"team":"data"}`},
 	{args: "network private-endpoint delete -g $G -n to-tidb"},
