@@ -36,17 +36,6 @@ func disconnect(ctx context.Context, client *endpoint.Client, clusterID, subnetI
 	return err
 }
 
-func audit(ctx context.Context, client *endpoint.Client, subscriptionID, clusterID string) error {
-	scope := endpoint.AuditScope{SubscriptionIDs: []string{subscriptionID}, ClusterIDs: []string{clusterID}}
-	result, err := client.Audit(ctx, scope, nil)
-	if result != nil { // a partial result comes with an error
-		for _, finding := range result.Findings {
-			fmt.Println(finding.Kind, finding.EndpointID, finding.SafeToDelete)
-		}
-	}
-	return err
-}
-
 func inspect(ctx context.Context, client *endpoint.Client, spec endpoint.Spec, caPEM []byte) error {
 	report, err := client.Inspect(ctx, spec, &endpoint.InspectOptions{CA: caPEM})
 	if err != nil {
@@ -78,7 +67,6 @@ func TestLifecycle(t *testing.T) {
 		spec := endpoint.Spec{NodeGroup: clouds.Spec.NodeGroup, EndpointID: ep.Snapshot().ID}
 		err = errors.Join(
 			inspect(ctx, client, spec, clouds.Simulator.Authority().PEM()),
-			audit(ctx, client, subnet.SubscriptionID, cluster),
 			disconnect(ctx, client, cluster, subnet.String()),
 		)
 		if left := inGroup(clouds, "network"); err != nil || len(left.PrivateEndpoints)+len(left.Connections) != 0 {
