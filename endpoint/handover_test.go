@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -89,6 +90,21 @@ func TestNoReadShowsTheFormerOwnerAfterAHandover(t *testing.T) {
 				if got := ownertag.In(w.Tags(t)); got != h.to {
 					t.Fatalf("%s: a read shows the owner %q, want %q", name, got, h.to)
 				}
+			}
+		})
+	}
+}
+
+func TestHandoverSurvivesOneWrong404(t *testing.T) {
+	t.Parallel()
+	for skip := range 4 {
+		synctest.Test(t, func(t *testing.T) {
+			w := ownedClouds(t, shop, simulator.EndpointStateActive, fixture.Options{})
+			w.Spec = handovers["transfer"].of(w.Spec)
+			fault := simulator.Fault{Method: http.MethodGet, Path: w.Spec.ID().String(), Status: http.StatusNotFound, Code: "ResourceNotFound", Skip: skip}
+			noError(t, w.Sim.InjectFault(fault))
+			if got := w.Connect(t).Snapshot().Owner; got != payments {
+				t.Errorf("read %d: got the owner %q, want %q", skip+1, got, payments)
 			}
 		})
 	}
