@@ -8,13 +8,16 @@ import (
 )
 
 // This file lets the function reference show a deployment's earlier writes at a linear cost. A virtual network
-// lists all of its private endpoints, so reading it again for each new endpoint would be quadratic.
+// lists all of its subnets, peerings and private endpoints, so reading it again after each would be quadratic.
 
 // readings contains the latest result of each reference in a deployment and its modules.
 type readings struct {
-	latest        map[readingKey]*reading
-	writes        int // how many requests may have changed a resource
-	networkWrites int // the value of writes after the latest write to a virtual network or one of its parts
+	latest map[readingKey]*reading
+	writes int // how many requests may have changed a resource
+
+	// These are the values of writes after the latest write that may have changed an outline.
+	networkWrites  int            // to any virtual network or one of its parts
+	settingsWrites map[string]int // to a virtual network itself, by its lowercase ID
 }
 
 type readingKey struct {
@@ -23,9 +26,27 @@ type readingKey struct {
 }
 
 type reading struct {
-	value   any
-	outline any // of a virtual network or one of its parts
-	writes  int // how many writes the value shows
+	details [wholeValue + 1]any // outlines are built on first use
+	writes  int                 // how many writes the value shows
+}
+
+// The levels of detail of a reading.
+const (
+	settingsOnly = iota // a virtual network without its parts
+	withoutUsers        // a virtual network or one of its parts without the users of subnets
+	wholeValue
+)
+
+// at returns the value with a level of detail.
+func (r *reading) at(detail int) any {
+	switch {
+	case r.details[detail] != nil:
+	case detail == settingsOnly:
+		r.details[detail] = withoutParts(r.details[wholeValue])
+	case detail == withoutUsers:
+		r.details[detail] = withoutSubnetUsers(r.details[wholeValue])
+	}
+	return r.details[detail]
 }
 
 func (r *readings) forget() { clear(r.latest) }
@@ -40,6 +61,9 @@ func (sc *scope) noteWrite(id string) {
 	if isOfNetwork(id) {
 		sc.readings.networkWrites = sc.readings.writes
 	}
+	if isNetwork(id) {
+		sc.readings.settingsWrites[kernel.Lower(id)] = sc.readings.writes
+	}
 }
 
 // awaitWrites makes later references show all writes so far.
@@ -47,10 +71,7 @@ func (sc *scope) awaitWrites() { sc.awaited = sc.readings.writes }
 
 // recall is like properties, but reuses an earlier reading that shows all that the scope must see.
 func (sc *scope) recall(id, version string, full bool) (any, error) {
-	outlined, needed := isOfNetwork(id) && sc.UseOutline(), sc.awaited
-	if outlined {
-		needed = min(needed, sc.readings.networkWrites)
-	}
+	detail, needed := sc.detailOf(id)
 	key := readingKey{id, version, full}
 	r := sc.readings.latest[key]
 	if r == nil || r.writes < needed {
@@ -58,21 +79,51 @@ func (sc *scope) recall(id, version string, full bool) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		r = &reading{value: v, writes: sc.readings.writes}
-		sc.readings.latest[key] = r
+		r = &reading{writes: sc.readings.writes}
+		r.details[wholeValue], sc.readings.latest[key] = v, r
 	}
-	if !outlined {
-		return r.value, nil
-	}
-	if r.outline == nil {
-		r.outline = withoutSubnetUsers(r.value)
-	}
-	return r.outline, nil
+	return r.at(detail), nil
 }
 
+// detailOf returns the lowest level of detail in which the current expression can use a resource, and how many
+// writes a reading must show to be current at that level.
+func (sc *scope) detailOf(id string) (detail, needed int) {
+	switch {
+	case isNetwork(id) && sc.UseOutline(settingsOnly):
+		return settingsOnly, min(sc.awaited, sc.readings.settingsWrites[kernel.Lower(id)])
+	case isOfNetwork(id) && sc.UseOutline(withoutUsers):
+		return withoutUsers, min(sc.awaited, sc.readings.networkWrites)
+	}
+	return wholeValue, sc.awaited
+}
+
+const networksPath = "/providers/microsoft.network/virtualnetworks/"
+
 // isOfNetwork reports whether a resource is a virtual network, or a child or an extension of one.
-func isOfNetwork(id string) bool {
-	return strings.Contains(kernel.Lower(id), "/providers/microsoft.network/virtualnetworks/")
+func isOfNetwork(id string) bool { return strings.Contains(kernel.Lower(id), networksPath) }
+
+// isNetwork reports whether a resource is a virtual network.
+func isNetwork(id string) bool {
+	_, name, ok := strings.Cut(kernel.Lower(id), networksPath)
+	return ok && !strings.Contains(name, "/")
+}
+
+// changedByParts are the only properties of a virtual network that a write to a subnet or a peering changes.
+var changedByParts = []string{"provisioningState", "subnets", "virtualNetworkPeerings"}
+
+// withoutParts returns the outline of a virtual network or its properties.
+func withoutParts(v any) any {
+	object, ok := v.(*expression.Object)
+	if !ok {
+		return v
+	}
+	properties, ok := object.Get("properties")
+	if !ok {
+		return object.Omitting(changedByParts...)
+	}
+	outline := object.Without()
+	outline.Set("properties", withoutParts(properties))
+	return outline
 }
 
 // subnetUsers are the only properties within a virtual network that a write to another resource changes.

@@ -131,6 +131,74 @@ func TestReferenceShowsTheUsersOfASubnet(t *testing.T) {
 	armtest.RunAll(t, worldWithNetwork, tests)
 }
 
+// Each expression is evaluated before and after a write to the network or one of its parts.
+func TestReferenceShowsTheSettingsAndPartsOfANetwork(t *testing.T) {
+	t.Parallel()
+	const (
+		afterRead = `"dependsOn":["before"],`
+		full      = `reference('$NET/virtualNetworks/NET', '2024-05-01', 'Full')`
+		update    = `{"type":"Microsoft.Network/virtualNetworks","apiVersion":"2024-05-01","name":"net","location":"eastus2","tags":{"team":"billing"},
+			"properties":{"addressSpace":{"addressPrefixes":["10.0.0.0/16","10.1.0.0/16"]}}}`
+	)
+	add := subnetAt("net/added", ``, "200")
+	tests := map[string][]armtest.Step{}
+	for name, test := range map[string]struct{ write, showsWrite string }{
+		"address space": {update, `equals(length(` + readNetwork + `.addressSpace.addressPrefixes), 2)`},
+		"other case":    {update, `equals(length(` + full + `.properties.addressSpace.addressPrefixes), 2)`},
+		"tags":          {update, `not(empty(tryGet(` + full + `, 'tags')))`},
+		"subnets":       {add, `equals(length(` + full + `.properties.subnets), 2)`},
+		"safe access":   {add, `not(empty(tryGet(tryGet(` + readNetwork + `, 'subnets'), 1)))`},
+		"text":          {add, `contains(string(` + readNetwork + `), 'added')`},
+		"peerings":      {spoke("'spoke'", "1"), `not(empty(` + readNetwork + `.virtualNetworkPeerings))`},
+	} {
+		tests[name] = succeeds(resources(
+			innerModule("before", ``, ``, withOutput(test.showsWrite)),
+			innerModule("write", afterRead, ``, resources(test.write)),
+			innerModule("after", `"dependsOn":["write"],`, ``, withOutput(test.showsWrite)),
+		), hasOutput("before", "false"), hasOutput("after", "true"))
+	}
+	armtest.RunAll(t, worldWithNetwork, tests)
+}
+
+// spoke returns a virtual network that uses the DNS servers of net, and a peering from net to it. The arguments
+// are expressions.
+func spoke(name, index string) string {
+	return `{"type":"Microsoft.Network/virtualNetworks","apiVersion":"2024-05-01","name":"[` + name + `]","location":"eastus2","properties":{
+		"addressSpace":{"addressPrefixes":["[cidrSubnet('172.16.0.0/12', 24, ` + index + `)]"]},"dhcpOptions":"[tryGet(` + readNetwork + `, 'dhcpOptions')]"}},
+		{"type":"Microsoft.Network/virtualNetworks/virtualNetworkPeerings","apiVersion":"2024-05-01","name":"[format('net/{0}', ` + name + `)]",
+		"dependsOn":["[resourceId('Microsoft.Network/virtualNetworks', ` + name + `)]"],
+		"properties":{"remoteVirtualNetwork":{"id":"[resourceId('Microsoft.Network/virtualNetworks', ` + name + `)]"}}}`
+}
+
+// The network's response lists every subnet and peering. Azure adds those only one at a time.
+func TestSerialLoopsThatExtendTheirNetworkTakeLinearWork(t *testing.T) {
+	testsize.SkipIfShortUnlessSelected(t)
+	const numbered, ownNumber = "[format('m{0}', copyIndex(300))]", `int(skip(deployment().name, 1))`
+	small := strings.NewReplacer(", 24, ", ", 28, ").Replace
+	for shape, template := range map[string]func(n int) string{
+		"subnets": func(n int) string {
+			return resources(small(subnetAt("[format('net/m{0}', copyIndex(300))]", copies(n, serially), "copyIndex(300)")))
+		},
+		"modules with subnets": func(n int) string {
+			return resources(innerModule(numbered, copies(n, serially), ``, resources(small(subnetAt("[format('net/{0}', deployment().name)]", ``, ownNumber)))))
+		},
+		"modules with peerings": func(n int) string {
+			return resources(innerModule(numbered, copies(n, serially), ``, resources(spoke("deployment().name", ownNumber))))
+		},
+	} {
+		t.Run(shape, func(t *testing.T) {
+			allocated := func(n int) float64 {
+				w, steps := worldWithNetwork(t), succeeds(template(n))
+				steps = append(steps, steps[0], armtest.Step{Do: steps[1].Do, Body: steps[1].Body, Status: 200}, steps[2])
+				return float64(alloctest.Bytes(func() { w.Run(t, steps) }))
+			}
+			if growth := allocated(240) / allocated(30); growth > 12 {
+				t.Errorf("8 times the iterations allocated %.1f times the memory", growth)
+			}
+		})
+	}
+}
+
 // The network's response lists every endpoint.
 func TestEndpointsThatReadTheirNetworkTakeLinearWork(t *testing.T) {
 	testsize.SkipIfShortUnlessSelected(t)

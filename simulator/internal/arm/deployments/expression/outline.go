@@ -3,17 +3,14 @@ package expression
 import "slices"
 
 // An outline is a value without the parts that are expensive to keep current. Most expressions do not
-// need those parts. An expression that does is evaluated again with the whole value, so an outline never
-// changes a result.
+// need those parts. An expression that does is evaluated again with more detail, and finally with the whole
+// value, so an outline never changes a result.
 
 // pass is the state of the evaluation of one whole expression.
-type pass uint8
-
-const (
-	firstPass    pass = iota // has used no outline yet
-	outlinedPass             // has used an outline
-	exactPass                // must not use one
-)
+type pass struct {
+	detail   int  // the lowest level of detail that an outline may have
+	outlined bool // whether the pass has used an outline
+}
 
 // Omitting returns an outline of an object without the named properties, whether or not they exist.
 func (o *Object) Omitting(names ...string) *Object {
@@ -25,34 +22,35 @@ func (o *Object) Omitting(names ...string) *Object {
 	return outline
 }
 
-// UseOutline reports whether a host function may return an outline instead of the whole value.
-func (e *Evaluator) UseOutline() bool {
-	if e.pass == exactPass {
+// UseOutline reports whether a host function may return an outline with this level of detail instead of the
+// whole value. Level 0 omits the most.
+func (e *Evaluator) UseOutline(detail int) bool {
+	if detail < e.pass.detail {
 		return false
 	}
-	e.pass = outlinedPass
+	e.pass.outlined = true
 	return true
 }
 
 // allowsUnknownParts reports whether a function may receive a value that has [Unknown] parts.
-func (e *Evaluator) allowsUnknownParts() bool { return e.PartlyKnown || e.pass == outlinedPass }
+func (e *Evaluator) allowsUnknownParts() bool { return e.PartlyKnown || e.pass.outlined }
 
-// evaluateWhole evaluates a whole expression with outlines, and then without them if they did not suffice.
+// evaluateWhole evaluates a whole expression with more and more detail, until that suffices.
 func (e *Evaluator) evaluateWhole(n *node) (any, error) {
 	defer func(outer pass) { e.pass = outer }(e.pass)
-	e.pass = firstPass
-	v, err := e.evaluatePartly(n)
-	if e.pass != outlinedPass || err == nil && !ContainsUnknown(v) {
-		return v, err
+	for detail := 0; ; detail++ {
+		e.pass = pass{detail: detail}
+		v, err := e.evaluatePartly(n)
+		if !e.pass.outlined || err == nil && !ContainsUnknown(v) {
+			return v, err
+		}
 	}
-	e.pass = exactPass
-	return e.evaluatePartly(n)
 }
 
 // needsOmittedPart reports whether the result of a function could depend on what an outline omits. Even the
 // names of an outline's properties can be wrong, so functions may only select from it.
 func (e *Evaluator) needsOmittedPart(function string, args []any) bool {
-	if e.pass != outlinedPass || len(args) == 0 || function == "tryget" {
+	if !e.pass.outlined || len(args) == 0 || function == "tryget" {
 		return false
 	}
 	object, _ := args[0].(*Object)
