@@ -8,6 +8,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
 // The library advises creating a missing endpoint. That is wrong if a default has selected the wrong resource
@@ -51,7 +52,7 @@ func explainDiscarded(s *session.Session, err error) error {
 // registeredElsewhere returns an error if the node group has the name of a missing endpoint in another resource group.
 func (f namesakes) registeredElsewhere(spec endpoint.Spec) error {
 	if others := f.elsewhere(spec); len(others) > 0 {
-		return notInScope("resource group "+spec.EndpointID.ResourceGroupName, spec.EndpointID.Name, "the cluster", others)
+		return notInScope(groupScope(spec.EndpointID, others), spec.EndpointID.Name, "the cluster", others)
 	}
 	return nil
 }
@@ -62,4 +63,18 @@ func (f namesakes) elsewhere(spec endpoint.Spec) []string {
 		return others
 	}
 	return nil
+}
+
+// groupScope describes the resource group of id, so that a reader can tell it from the groups of the other endpoints.
+func groupScope(id privatelink.PrivateEndpointID, others []string) string {
+	scope := "resource group " + id.ResourceGroupName
+	if slices.ContainsFunc(others, func(other string) bool { return inOtherSubscription(id, other) }) {
+		scope += " in subscription " + id.SubscriptionID
+	}
+	return scope
+}
+
+func inOtherSubscription(id privatelink.PrivateEndpointID, other string) bool {
+	parsed, err := privatelink.ParsePrivateEndpointID(other)
+	return err == nil && id.SubscriptionID != "" && !strings.EqualFold(parsed.SubscriptionID, id.SubscriptionID)
 }
