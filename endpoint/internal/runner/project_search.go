@@ -27,8 +27,8 @@ const (
 // Its result must be fresh. If somebody re-creates the endpoint for another cluster while Azure's reads lag, only
 // the new registration reveals that. Reusing the lists of an interrupted search would delete that cluster's endpoint.
 type projectSearch struct {
-	// optional means that the run may do without a full search. Above maxProjectsPerStep, it then reads one list
-	// without a project, which covers at least the default project.
+	// optional means that the run may do without a full search. It then begins with one list without a project, which
+	// covers at least the default project. Above maxProjectsPerStep, it reads no other.
 	optional bool
 
 	projects int                // 0 if they were not listed
@@ -58,7 +58,9 @@ func (s *projectSearch) run(ctx context.Context, r *Run) error {
 	case len(projects) > limit:
 		projects = []string{""}
 	}
-	s.projects = len(projects)
+	if s.projects = len(projects); s.optional && len(projects) > 1 {
+		projects = append([]string{""}, projects...) // the rate limit may cut off the others
+	}
 	for _, project := range projects {
 		listed, err := search.Read(ctx, shared, project, func() (remote.ByEndpoint, error) { return r.client.ListProject(ctx, reads, project) })
 		if err != nil && !errors.Is(err, failure.ErrPermission) {

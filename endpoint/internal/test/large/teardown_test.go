@@ -3,6 +3,7 @@ package large
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -142,6 +143,35 @@ func TestTeardownKeepsAWorkingSuccessor(t *testing.T) {
 				})
 			}
 		}
+	}
+	cases.Run()
+}
+
+// The rate limit interrupts every search, and the successor appears shortly before the removal stops waiting for one.
+func TestThrottledTeardownKeepsAWorkingSuccessor(t *testing.T) {
+	t.Parallel()
+	cases := testsize.Table(t)
+	durations := simulator.DefaultDurations()
+	durations.Acceptance = time.Second
+	for name, newManager := range managers {
+		add(cases, name, simulator.Options{Record: true, Durations: durations}, func(t *testing.T, o *organization) {
+			specs := o.addEndpoints(1)
+			m := newManager(o, specs, 0)
+			fixture.Check(t, m.connect(t.Context()))
+			o.deleteCluster(4)
+			other := o.Simulator.AddCluster(simulator.Cluster{ProjectID: o.Simulator.AddProject("other")})
+			fixture.Check(t, o.Simulator.SetReadLag(simulator.ReadLag{Azure: 110 * time.Second, Steady: true}))
+			o.sick = func(r *http.Request) bool { return r.URL.Query().Get("projectId") != "" }
+			o.symptom = fixture.Respond(http.StatusTooManyRequests, "")
+			done := make(chan error)
+			go func() { done <- m.remove(o.within(time.Hour)) }()
+			time.Sleep(190 * time.Second)
+			o.recreate(specs[0], other)
+			if err := <-done; !errors.Is(err, endpoint.ErrMismatch) {
+				t.Errorf("got %v, want a mismatch", err)
+			}
+			o.wantEndpoints(1)
+		})
 	}
 	cases.Run()
 }
