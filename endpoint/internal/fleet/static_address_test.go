@@ -112,30 +112,64 @@ func TestStaticAddressSurvivesARemovalAndANewSpec(t *testing.T) {
 
 func TestUnreadStaticMemberDelaysOthersOnlyBriefly(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{})
-		app, db := addAppAndDB(t, w, "", "")
-		db.PrivateIPAddress = "10.0.0.50"
-		start, created := time.Now(), make(chan time.Duration, 1)
-		w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
-			switch {
-			case strings.HasSuffix(r.URL.Path, "/privateEndpoints/app") && r.Method == http.MethodPut:
-				created <- time.Since(start)
-			case strings.Contains(r.URL.Path, "/clusters/1/"), strings.HasSuffix(r.URL.Path, "/clusters/1"):
-				<-r.Context().Done()
-				return nil, r.Context().Err()
+	outages := map[string]fixture.TransportFunc{
+		"silent": func(r *http.Request) (*http.Response, error) {
+			<-r.Context().Done()
+			return nil, r.Context().Err()
+		},
+		"unavailable": func(r *http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: http.StatusServiceUnavailable, Header: http.Header{}, Body: http.NoBody, Request: r}, nil
+		},
+	}
+	// Each connector runs at least until its last spec has been created.
+	connectors := map[string]func(*testing.T, *fixture.Clouds, ...endpoint.Spec){
+		"ConnectAll": func(t *testing.T, w *fixture.Clouds, specs ...endpoint.Spec) {
+			t.Helper()
+			for result := range w.Client.ConnectAll(t.Context(), specs, nil) {
+				if result.Index == len(specs)-1 {
+					fixture.Check(t, result.Err)
+					break
+				}
 			}
-			return w.Sim.Do(r)
-		}), w.Sim.Account().APIKey, policy.RetryOptions{})
-		db.NodeGroup = endpoint.NodeGroupID{Cluster: "1", ID: "1"}
-		for result := range w.Client.ConnectAll(t.Context(), []endpoint.Spec{db, app}, nil) {
-			if result.Index == 1 {
-				fixture.Check(t, result.Err)
-				break
+		},
+		"StepFleet": func(t *testing.T, w *fixture.Clouds, specs ...endpoint.Spec) {
+			t.Helper()
+			fleet := new(endpoint.Fleet)
+			fixture.Check(t, fleet.Set(specs...))
+			for len(w.State().PrivateEndpoints) == 0 {
+				step, err := w.Client.StepFleet(t.Context(), fleet, nil)
+				fixture.Check(t, err)
+				if fleet = fixture.Reloaded(t, fleet); step.Working == 0 {
+					t.Fatalf("nothing was created: %v", problems(fleet))
+				}
+				time.Sleep(time.Until(step.Next))
 			}
+		},
+	}
+	for name, connect := range connectors {
+		for outage, respond := range outages {
+			t.Run(name+"/"+outage, func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) {
+					w := fixture.New(t, fixture.Options{})
+					app, db := addAppAndDB(t, w, "", "")
+					db.PrivateIPAddress, db.NodeGroup = "10.0.0.50", endpoint.NodeGroupID{Cluster: "1", ID: "1"}
+					start, created := time.Now(), make(chan time.Duration, 1)
+					w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
+						switch {
+						case strings.HasSuffix(r.URL.Path, "/privateEndpoints/app") && r.Method == http.MethodPut:
+							created <- time.Since(start)
+						case strings.Contains(r.URL.Path, "/clusters/1/"), strings.HasSuffix(r.URL.Path, "/clusters/1"):
+							return respond(r)
+						}
+						return w.Sim.Do(r)
+					}), w.Sim.Account().APIKey, policy.RetryOptions{})
+					connect(t, w, db, app)
+					if waited := <-created; waited > 15*time.Second {
+						t.Errorf("app was created after %v, want at most 15s", waited)
+					}
+				})
+			})
 		}
-		if waited := <-created; waited > 15*time.Second {
-			t.Errorf("app was created after %v, want at most 15s", waited)
-		}
-	})
+	}
 }

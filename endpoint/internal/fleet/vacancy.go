@@ -24,8 +24,19 @@ type vacancies map[string]map[*member]vacancy
 
 // vacancy is what was known about a member when it was queued.
 type vacancy struct {
-	unread bool
-	since  time.Time
+	unread  bool
+	since   time.Time
+	failing time.Time // since when its reads have failed, or zero
+}
+
+// expired reports whether the member has been unread for too long. Unless a read has failed, the time before the
+// current step does not count, because the fleet may have been idle or may have waited for the rate limit.
+func (v vacancy) expired(stepBegan, now time.Time, after time.Duration) bool {
+	from := model.Later(v.since, stepBegan)
+	if !v.failing.IsZero() && v.failing.Before(from) {
+		from = v.failing
+	}
+	return v.unread && now.Sub(from) >= after
 }
 
 func subnetKey(spec model.Spec) string { return strings.ToLower(spec.SubnetID.String()) }
@@ -41,7 +52,7 @@ func (v vacancies) note(m *member) {
 	if v[m.vacantIn] == nil {
 		v[m.vacantIn] = map[*member]vacancy{}
 	}
-	v[m.vacantIn][m] = vacancy{unread: !m.Started(), since: m.Needs}
+	v[m.vacantIn][m] = vacancy{unread: !m.Started(), since: m.Needs, failing: m.State().Trouble.Since}
 }
 
 func (v vacancies) forget(m *member) {
@@ -71,7 +82,7 @@ func (f *scheduler) mayTakeStaticAddress(m *member, now time.Time) bool {
 	}
 	others := f.vacancies[subnetKey(m.Spec())]
 	for other, v := range others {
-		if !v.unread || now.Sub(model.Later(v.since, f.view.began)) < f.clock.Real(unreadVacancy) {
+		if !v.expired(f.view.began, now, f.clock.Real(unreadVacancy)) {
 			return true
 		}
 		delete(others, other) // so that the next creation does not visit it again
