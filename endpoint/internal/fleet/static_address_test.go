@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"maps"
 	"net/http"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -172,4 +174,36 @@ func TestUnreadStaticMemberDelaysOthersOnlyBriefly(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Each step costs a saved fleet, and a Temporal activity.
+func TestWaitingCreationsShareTheirSteps(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := fixture.New(t, fixture.Options{})
+		app, db := addAppAndDB(t, w, "", simulator.EndpointStateGone)
+		fleet := new(endpoint.Fleet)
+		fixture.Check(t, fleet.Set(db))
+		for i := range 20 {
+			app.EndpointID.Name = "app" + strconv.Itoa(i)
+			fixture.Check(t, fleet.Set(app))
+		}
+		var requests atomic.Int64
+		w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
+			time.Sleep(time.Duration(requests.Add(1)) * time.Millisecond) // so that each member begins to wait at another time
+			return w.Sim.Do(r)
+		}), w.Sim.Account().APIKey, policy.RetryOptions{})
+		steps := 0
+		for ; len(w.State().PrivateEndpoints) == 0; steps++ {
+			step, err := w.Client.StepFleet(t.Context(), fleet, nil)
+			fixture.Check(t, err)
+			if step.Working == 0 {
+				t.Fatalf("nothing was created: %v", problems(fleet))
+			}
+			time.Sleep(time.Until(step.Next))
+		}
+		if steps > 45 {
+			t.Errorf("db was created after %d steps, want at most 45", steps)
+		}
+	})
 }

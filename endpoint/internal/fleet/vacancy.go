@@ -90,7 +90,12 @@ func (f *scheduler) mayTakeStaticAddress(m *member, now time.Time) bool {
 	return false
 }
 
-// vacancyPause returns how long a creation waits for the next check. The pause grows with the wait.
-func (f *scheduler) vacancyPause(m *member, now time.Time) time.Duration {
-	return min(max(now.Sub(m.Needs), minVacancyPause), f.clock.Real(maxVacancyPause))
+// nextVacancyCheck returns when a creation that waits checks again. The pause grows with the wait. It ends at a
+// multiple of its length, so that the waiting members share a step instead of needing one each.
+func (f *scheduler) nextVacancyCheck(m *member, now time.Time) time.Time {
+	pause := f.clock.Real(maxVacancyPause)
+	for pause > now.Sub(m.Needs) && pause/2 >= minVacancyPause {
+		pause /= 2
+	}
+	return now.Truncate(pause).Add(pause)
 }
