@@ -95,6 +95,27 @@ func TestNoReadShowsTheFormerOwnerAfterAHandover(t *testing.T) {
 	}
 }
 
+// The call also accepts the endpoint, which can take less time than reads lag.
+func TestHandoverOfARequestWaitsForStaleReads(t *testing.T) {
+	t.Parallel()
+	options := fixture.Options{Durations: simulator.DefaultDurations()}
+	options.Durations.Approval, options.Durations.Acceptance = 5*time.Second, 20*time.Second
+	for name, h := range handovers {
+		for _, call := range []string{"Connect", "ConnectAll", "Reconcile"} {
+			synctest.Test(t, func(t *testing.T) {
+				w := ownedClouds(t, h.from, simulator.EndpointStateDiscovered, options)
+				w.Spec = h.of(w.Spec)
+				start := time.Now()
+				noError(t, fixture.Connectors()[call](t.Context(), w))
+				if took := time.Since(start); took < 2*time.Minute || ownertag.In(w.Tags(t)) != h.to {
+					t.Errorf("%s by %s: got the tags %v after %s, want the owner %q after at least 2 minutes", name, call, w.Tags(t), took, h.to)
+				}
+				w.WantConnected(t)
+			})
+		}
+	}
+}
+
 func TestHandoverSurvivesOneWrong404(t *testing.T) {
 	t.Parallel()
 	for skip := range 4 {

@@ -39,6 +39,13 @@ func decideHandover(spec model.Spec, now Situation) (model.Action, error) {
 	}
 }
 
+// endsHandover reports whether the run has changed the endpoint's owner, and is about to return or to accept the
+// endpoint. An acceptance makes the run forget that change, and can take less time than reads lag.
+func (p proposal) endsHandover() bool {
+	ends := p.action == model.ActionNone || p.action == model.ActionAccept
+	return ends && p.goal.Keeps() && p.HandsOver && p.Begun.Has(model.ActionUpdateTags)
+}
+
 // NoteHandover records that the endpoint has had the owner that the spec asks for.
 func (h *History) NoteHandover(spec model.Spec) { h.HandedOver = spec.Handover() }
 
