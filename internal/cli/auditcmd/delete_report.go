@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -37,6 +38,7 @@ type deletionView struct {
 	SafeToDelete []endpoint.Origin `json:"safeToDelete"`
 	Result       string            `json:"result"`
 	Reason       string            `json:"reason"` // why the endpoint was skipped
+	Owner        string            `json:"owner,omitempty"`
 	problem.View
 	hostView
 }
@@ -117,22 +119,25 @@ func (r deletionReport) document() *output.Document {
 	d := &output.Document{}
 	views := []deletionView{}
 	rows := [][]string{{"ENDPOINT", "FINDING", "DELETE FROM", "RESULT"}}
-	var remains output.Explanations
+	var notes output.Explanations
 	var latest []endpoint.Finding
 	for _, result := range r.results {
 		f := result.Finding
 		view := deletionView{
 			Kind: string(f.Kind), EndpointID: f.EndpointID, Cluster: f.NodeGroup.Cluster, NodeGroup: f.NodeGroup.ID,
-			SafeToDelete: r.clouds(f), Result: r.label(result), Reason: result.Skipped, View: r.words.Failure(result.Err),
+			SafeToDelete: r.clouds(f), Result: r.label(result), Reason: result.Skipped, Owner: f.Owner, View: r.words.Failure(result.Err),
 			hostView: viewHost(f.Connection, cmp.Or(result.HostNameUse, f.HostNameUse)),
 		}
 		if len(view.SafeToDelete) == 0 {
 			view.Remedy = f.Remedy
 		}
 		if text := r.explanation(result); text != "" {
-			remains.Add(f.EndpointID, text)
+			notes.Add(f.EndpointID, text)
 		} else if result.Err == nil && f.State != endpoint.StateOtherService { // that ID belongs to an endpoint that remains
 			d.Names = append(d.Names, f.EndpointID)
+		}
+		if view.Result == resultPlanned && f.Owner != "" {
+			notes.Add(f.EndpointID, "its owner is "+strconv.Quote(f.Owner)+", who may still need its settings")
 		}
 		views = append(views, view)
 		rows = append(rows, []string{f.EndpointID, view.Kind, joinOrigins(view.SafeToDelete, ","), view.Result})
@@ -140,7 +145,7 @@ func (r deletionReport) document() *output.Document {
 		latest = append(latest, f)
 	}
 	d.Data = deletionsView{views}
-	d.Warnings = append(remains.Lines(), sparedWarnings(r.suggester, latest)...)
+	d.Warnings = append(notes.Lines(), sparedWarnings(r.suggester, latest)...)
 	if len(views) == 0 {
 		d.Next = "Nothing to delete.\n"
 	}

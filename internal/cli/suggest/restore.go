@@ -28,7 +28,7 @@ func (s Suggester) restore(ctx context.Context, spec endpoint.Spec, e endpoint.E
 	} else if spec.SubnetID.Name != "" {
 		spec.PrivateIPAddress, address = "", ""
 	}
-	steps := "any --nic, --tag and --asg flags that it needs. "
+	steps := "any --nic, --tag, --asg and --owner flags that it needs. "
 	if address != "" && spec.PrivateIPAddress == "" {
 		steps += "If its IP address was static, add --ip " + address + ". "
 	}
