@@ -10,52 +10,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
-	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 )
-
-var selectingFlags = []string{"cluster", "node-group", "profile", "resource-group", "subscription"}
-
-func TestEmptySelectingFlagUsesTheDefaultUnlessTheCommandCanDelete(t *testing.T) {
-	testsize.SkipIfShort(t)
-	t.Parallel()
-	const file, replacing = "{name: shop, endpoints: [{endpoint: connected}]}", "endpoints: [{endpoint: connected, maxReplacements: 1}]"
-	for _, test := range []struct {
-		line, in string
-		deletes  bool
-	}{
-		{line: "status"}, {line: "status connected"}, {line: "service"}, {line: "audit"}, {line: "export"}, {line: "config list"},
-		{line: "inspect connected"}, {line: "verify forgotten"}, {line: "connection-string connected"},
-		{line: "connect connected"}, {line: "plan connected --max-replacements 1"}, {line: "disconnect connected --dry-run"},
-		{line: "fleet -f -", in: file}, {line: "fleet -f - --prune --dry-run", in: file},
-		{line: "accept forgotten"}, {line: "reject forgotten --dry-run"},
-		{line: "disconnect connected --yes", deletes: true},
-		{line: "reject forgotten --yes", deletes: true},
-		{line: "connect connected --max-replacements 1", deletes: true},
-		{line: "config unset subnet", deletes: true},
-		{line: "fleet -f - --prune --yes", in: file, deletes: true},
-		{line: "fleet -f - --delete --yes", in: file, deletes: true},
-		{line: "fleet -f -", in: replacing, deletes: true},
-	} {
-		args := strings.Fields(test.line + " --simulator -q")
-		c, _, err := commands()[0].Find(args)
-		if err != nil {
-			t.Fatal(err)
-		}
-		want, label := result{code: exit.Usage}, "Error"
-		if !test.deletes {
-			want, label = invoke(t, nil, test.in, args...), "Warning"
-		}
-		for _, flag := range selectingFlags {
-			if c.Flag(flag) == nil {
-				continue
-			}
-			got := invoke(t, nil, test.in, append(slices.Clone(args), "--"+flag, " \r")...)
-			if got.code != want.code || got.out != want.out || !strings.Contains(got.log, label+": --"+flag+" is empty") {
-				t.Errorf("%s with an empty --%s: got %+v, want %+v", test.line, flag, got, want)
-			}
-		}
-	}
-}
 
 func TestEmptyValuesAreRejected(t *testing.T) {
 	t.Parallel()
@@ -70,7 +25,7 @@ func TestEmptyValuesAreRejected(t *testing.T) {
 			}
 		}
 		check := func(f *pflag.Flag) {
-			if slices.Contains([]string{"ip", "nic", "message", "since", "user", "database", "trust-store"}, f.Name) || slices.Contains(selectingFlags, f.Name) {
+			if slices.Contains([]string{"ip", "nic", "message", "since", "user", "database", "trust-store"}, f.Name) {
 				return
 			}
 			for _, value := range []string{"", " \r"} {

@@ -242,15 +242,18 @@ func TestLongWaitForAzureDoesNotReviveADeletedRegistration(t *testing.T) {
 	})
 }
 
-func TestTagUpdateThatIsNotFoundIsNotRepeated(t *testing.T) {
+func TestTagUpdateFailsOnlyIfItIsNotFoundAgainAndAgain(t *testing.T) {
 	t.Parallel()
 	withTestbed(t, simulator.Options{}, func(t *testing.T, w testbed) {
 		working, spec := w.connect(ofTeam("old", w.Spec)), ofTeam("new", w.Spec)
 		spec.UpdateTags = true
-		client := w.process(w.on(puts).once().respond(azureNotFound))
-		wantCode(t, w.connectBy("Connect", client, spec), endpoint.CodeNotFound)
+		wantCode(t, w.connectBy("Connect", w.process(w.on(puts).respond(azureNotFound)), spec), endpoint.CodeNotFound)
 		w.wantWorking(working)
 		w.wantTag("team", "old")
+
+		check(t, w.connectBy("Connect", w.process(w.on(puts).once().respond(azureNotFound)), spec))
+		w.wantWorking(working)
+		w.wantTag("team", "new")
 	})
 }
 
