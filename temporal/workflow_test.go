@@ -11,6 +11,7 @@ import (
 	"go.temporal.io/sdk/activity"
 	"go.temporal.io/sdk/converter"
 	"go.temporal.io/sdk/testsuite"
+	"go.temporal.io/sdk/worker"
 	"go.temporal.io/sdk/workflow"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -49,6 +50,7 @@ func play(t *testing.T, pause time.Duration) *environment {
 	t.Helper()
 	var suite testsuite.WorkflowTestSuite
 	e := &environment{TestWorkflowEnvironment: suite.NewTestWorkflowEnvironment(), t: t}
+	e.SetWorkerOptions(worker.Options{DeadlockDetectionTimeout: time.Minute}) // a large call takes seconds under the race detector
 	e.RegisterWorkflowWithOptions(func(ctx workflow.Context, input Input) error {
 		e.info = workflow.GetInfo(ctx)
 		return Workflow(ctx, input)
