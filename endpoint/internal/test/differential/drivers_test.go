@@ -27,6 +27,7 @@ type slot struct {
 
 	owner atomic.Int32 // of the private endpoint that Azure has now
 	asked ownership    // by the spec of the last round
+	shown time.Time    // when all reads show the private endpoint that others have created
 
 	kept    *endpoint.Endpoint // by the steps driver, from an earlier round
 	keptFor want

@@ -50,10 +50,11 @@ func (w *testbed) guard(r *http.Request) func() {
 		hit := r.Method == http.MethodDelete && t.works() && (inAzure || t.listed[t.target].ID == last)
 		fail := func(class string) { w.fail("ownership: "+class, "%s on pe%d: %v", r.Method, s.name, t) }
 		handsOver := r.Method == http.MethodPut && t.adoptable(s.want)
+		hidden := time.Now().Before(s.shown) && !t.works() // no read can tell its owner yet
 		switch {
 		case r.Method == http.MethodPut && (s.want == nil || written != s.want.Ownership.Owner):
 			fail("writes another owner than the spec's")
-		case inAzure && t.exists() && !s.actsFor(t):
+		case inAzure && t.exists() && !hidden && !s.actsFor(t):
 			fail("changes an endpoint of another owner")
 		case r.Method == http.MethodPut && r.Header.Get("If-Match") == "" && t.ProvisioningState == "Succeeded" && s.listed && s.maker != "program":
 			fail("overwrites a listed endpoint")

@@ -238,8 +238,11 @@ func (w *testbed) interfere(e event) {
 	if _, err := w.Azure.BeginCreatePrivateEndpoint(ctx, id, p, nil); err != nil {
 		return
 	}
-	w.slots[e.Name].owner.Store(int32(e.Want.Ownership.Owner))
-	w.locked(func() { w.slots[e.Name].maker, w.slots[e.Name].listed = fmt.Sprint("others in round ", w.at), false })
+	s := w.slots[e.Name]
+	s.owner.Store(int32(e.Want.Ownership.Owner))
+	w.locked(func() {
+		s.maker, s.listed, s.shown = fmt.Sprint("others in round ", w.at), false, time.Now().Add(w.Lag)
+	})
 	if time.Sleep(time.Minute); e.Kind == "fail-acceptance" && e.At == 0 {
 		_ = sim.FailNextAcceptance(to.cluster, "no")
 		defer sim.ClearFaults()
