@@ -25,6 +25,7 @@ func TestReplaceKeepsSettings(t *testing.T) {
 		spec.PrivateIPAddress = "10.0.0.50"
 		spec.CustomNetworkInterfaceName = "orders-nic"
 		spec.Tags = map[string]string{"team": "billing"}
+		spec.Owner = "portal/payments"
 		old, err := clouds.Client.Connect(t.Context(), spec, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -33,7 +34,11 @@ func TestReplaceKeepsSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		replacement, err := replace(t.Context(), clouds.Client, old)
+		broken, err := clouds.Client.Get(t.Context(), clouds.Spec, nil) // without the owner
+		if err != nil {
+			t.Fatal(err)
+		}
+		replacement, err := replace(t.Context(), clouds.Client, broken.Endpoint)
 		if err != nil {
 			t.Fatal(err)
 		}
