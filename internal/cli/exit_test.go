@@ -142,6 +142,9 @@ func interruptAndGoOn(t *testing.T, line, end string, after time.Duration, signa
 	}
 	r := call(ctx, nil, "", first...)
 	again := "run the same command:\n  " + problem.CommandLine(first) + "\n"
+	if !signal && args[0] == "disconnect" { // its timeouts are shorter than a confirmation
+		again = "To resume, run:\n  " + problem.CommandLine(args) + "\n"
+	}
 	if r.code != want || !strings.HasSuffix(r.log, again) || r.code == exit.Interrupted && strings.Contains(r.out, end) {
 		t.Errorf("exit code %d, want %d and at the end %q; it wrote\n%s%s", r.code, want, again, r.out, r.log)
 	}
