@@ -31,6 +31,17 @@ func (c Clock) Real(d time.Duration) time.Duration {
 	return c.source.Real(d)
 }
 
+// SimulatedTimeouts is the source for a front end whose users specify timeouts in the clouds' time.
+type SimulatedTimeouts struct{ ClockSource }
+
+// AsTimeout returns a real duration as the user would specify it in a timeout.
+func (c Clock) AsTimeout(d time.Duration) time.Duration {
+	if _, simulated := c.source.(SimulatedTimeouts); !simulated {
+		return d
+	}
+	return time.Duration(float64(d) * float64(time.Hour) / float64(c.Real(time.Hour))).Round(time.Second)
+}
+
 // WithClock returns options for clients whose pauses follow the source.
 func WithClock(options policy.ClientOptions, source ClockSource) policy.ClientOptions {
 	if source.Real(time.Hour) == time.Hour {
