@@ -2,6 +2,7 @@ package model
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
@@ -45,16 +46,39 @@ func (s EndpointSnapshot) RegionDiffers(service ServiceSnapshot) bool {
 // FromSpec returns how the endpoint differs from a spec. Values that the spec does not set or Azure
 // does not show are ignored.
 func (s EndpointSnapshot) FromSpec(spec Spec) (differences []difference) {
+	var settings []failure.Advice
 	for _, field := range identifyingFields {
 		want := field.inSpec(spec)
 		if want == "" {
 			continue
 		}
 		if found := field.inAzure(s); found != "" && !strings.EqualFold(found, want) {
-			differences = append(differences, difference{field.name, found, want, field.remedy})
+			differences = append(differences, difference{property: field.name, found: found, want: want})
+			settings = append(settings, field.setting)
 		}
 	}
+	for i := range differences {
+		differences[i].remedy = s.remedyOtherSettings(settings)
+	}
 	return differences
+}
+
+// remedyOtherSettings returns one remedy for all identifying fields that differ. The owner comes first, because
+// matching the other fields would not make the endpoint the caller's.
+func (s EndpointSnapshot) remedyOtherSettings(settings []failure.Advice) failure.Advice {
+	const rename = "use another endpoint name"
+	switch otherOwner := slices.Contains(settings, ""); {
+	case otherOwner && s.Owner == "":
+		return rename + ", because the endpoint may be in use. If it is yours, adopt it[ (see {Spec.Adopt})]. " +
+			"If it had an owner, check whether a tool or a policy removes its ownership tags"
+	case otherOwner:
+		return rename + ", because the endpoint may be in use. Adopt it only if its owner agrees[ (see {Spec.Adopt})]"
+	}
+	remedy := rename + ", or specify this endpoint's " + settings[0]
+	for _, setting := range settings[1:] {
+		remedy += " and its " + setting
+	}
+	return remedy
 }
 
 // knownAddress returns the endpoint's IP address, or "" if neither cloud shows it.
