@@ -238,6 +238,24 @@ var managers = map[string]func(*testing.T, *fixture.Clouds) manager{
 	},
 }
 
+func TestMemberReportsTheWaitAfterAHandover(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := ownedClouds(t, shop, simulator.EndpointStateActive, fixture.Options{})
+		fleet := new(endpoint.Fleet)
+		noError(t, fleet.Set(handovers["transfer"].of(w.Spec)))
+		for range 6 {
+			_, err := w.Client.StepFleet(t.Context(), fleet, nil)
+			noError(t, err)
+			time.Sleep(10 * time.Second)
+		}
+		const want = "confirming that no further change is needed"
+		if member, _ := fleet.Member(w.Spec.ID()); member.Action != endpoint.ActionConfirm || member.Message != want {
+			t.Errorf("got the action %q and the message %q, want a confirmation and %q", member.Action, member.Message, want)
+		}
+	})
+}
+
 func TestSavedStateHandsOverOnce(t *testing.T) {
 	t.Parallel()
 	for name, newManager := range managers {
