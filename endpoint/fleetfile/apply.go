@@ -57,6 +57,7 @@ func (p *Plan) Apply(ctx context.Context, options *ApplyOptions) (Result, error)
 	}
 	if err == nil {
 		_, err = fleetrun.Failures(slices.Concat(entries, deletions))
+		err = run.WithOutage(err)
 	}
 	return Result{itemsOf(entries, finished), itemsOf(deletions, finished), textsOf(run.Warnings())}, pipeline.Interrupted(ctx, err)
 }

@@ -33,6 +33,7 @@ type TagChange struct {
 // Summary counts the items of a plan.
 type Summary struct {
 	// Create, Update, Replace, Delete, Unchanged and Errors are the numbers of items with each [Change].
+	// Errors also counts an outage that prevents pruning.
 	Create, Update, Replace, Delete, Unchanged, Errors int
 }
 

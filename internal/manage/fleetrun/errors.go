@@ -2,6 +2,7 @@ package fleetrun
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/fleetdoc"
@@ -28,6 +29,19 @@ func Failures(items []Item) (failed int, err error) {
 		return failed, problems.Err()
 	}
 	return failed, codedList{problems.Err().(errorList), endpoint.CodeOf(errors.Join(causes...))}
+}
+
+// WithOutage adds the outage that keeps the run from pruning, if any, to err, the error of its items. No item
+// has that error, and the deletions that it has prevented do not determine the code.
+func (r *Run) WithOutage(err error) error {
+	if r.deletions.Outage == nil {
+		return err
+	}
+	list := errors.Join(fmt.Errorf("cannot prune: %w", r.deletions.Outage), err)
+	if endpoint.CodeOf(err) != endpoint.CodeNotReady {
+		return list
+	}
+	return codedList{list.(errorList), endpoint.CodeOf(r.deletions.Outage)}
 }
 
 // errorList is a result of [errors.Join].

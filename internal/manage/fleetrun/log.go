@@ -31,7 +31,7 @@ func Log(results []Item) string {
 			fmt.Fprintf(&text, "  %-10s %s\n", label, failure.Plain(item.Spec.EndpointID.String()))
 		}
 	}
-	s := Summarize(results)
+	s := count(results)
 	fmt.Fprintf(&text, "Result: %d created, %d updated, %d replaced, %d deleted, %d unchanged", s.Create, s.Update, s.Replace, s.Delete, s.Unchanged)
 	if s.Errors > 0 {
 		fmt.Fprintf(&text, ", %d not finished", s.Errors)

@@ -83,8 +83,16 @@ type Summary struct {
 	Errors    int `json:"errors"`
 }
 
-// Summarize counts planned items.
-func Summarize(items []Item) Summary {
+// Summarize counts planned items. An outage of the search counts as an error, so that an incomplete plan never looks clean.
+func (r *Run) Summarize(items []Item) Summary {
+	s := count(items)
+	if r.deletions.Outage != nil {
+		s.Errors++
+	}
+	return s
+}
+
+func count(items []Item) Summary {
 	n := map[Change]int{}
 	for _, item := range items {
 		n[item.Change()]++
