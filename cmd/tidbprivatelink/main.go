@@ -1,3 +1,6 @@
+// On macOS and Windows, SSL_CERT_FILE must add to the system's CAs instead of replacing them.
+//go:debug x509sslcertoverrideplatform=0
+
 // Command tidbprivatelink creates, inspects and deletes Azure private endpoints for TiDB Cloud
 // Dedicated clusters. Add --simulator to try any command without an account. Run tidbprivatelink
 // --help for usage.

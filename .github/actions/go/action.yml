@@ -3,7 +3,7 @@ description: Installs Go and restores the job's module, build and tool caches.
 inputs:
   version:
     description: The Go version, in the format of actions/setup-go
-    default: "1.26"
+    default: "1.27"
   cache:
     description: A name for the job's cache. Jobs compile different things, so each needs its own.
     required: true
