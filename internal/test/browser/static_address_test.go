@@ -2,6 +2,9 @@ package browser
 
 import (
 	"fmt"
+	"net/http"
+	"path"
+	"slices"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -55,6 +58,20 @@ func TestBulkRecreationKeepsStaticAddresses(t *testing.T) {
 	}
 }
 
+// wantDeleted checks which endpoints Azure was asked to delete, in order.
+func (w *world) wantDeleted(want ...string) {
+	w.Helper()
+	var got []string
+	for _, e := range w.sim.Journal().Requests() {
+		if e.Method == http.MethodDelete && e.Cloud == "azure" {
+			got = append(got, path.Base(e.Path))
+		}
+	}
+	if !slices.Equal(got, want) {
+		w.Fatalf("the deleted endpoints are %q, want %q", got, want)
+	}
+}
+
 func TestStoppedRecreationKeepsItsStaticAddressFree(t *testing.T) {
 	t.Parallel()
 	const atRisk = "A new endpoint could take the static IP address of db"
@@ -64,15 +81,51 @@ func TestStoppedRecreationKeepsItsStaticAddressFree(t *testing.T) {
 	b := open(t, w.page(""))
 	b.click("Re-create…")
 	b.click("Re-create 2")
-	b.settleUntil(w, `document.querySelector('.progress')?.innerText.startsWith('2 re-creations did not finish')`)
-	b.sees(atRisk)
+	b.settleUntil(w, `document.querySelector('.progress')?.innerText.includes('did not finish')`)
+	w.wantDeleted("db")
+	b.sees("1 re-creation did not finish")
+	b.sees("Could not re-create app\nIt was left unchanged. " + atRisk)
 	b.review("stopped")
 	b.click("New endpoint")
 	b.click("Continue")
 	b.until(`document.querySelector('.now .main').disabled && document.querySelector('.now').innerText.includes('` + atRisk + `')`)
 	b.click("Review")
 	b.click("Retry")
+	b.settleUntil(w, heading+` === '1 of 2 endpoints works'`)
+	b.click("Re-create…")
+	b.click("Re-create app")
 	b.settleUntil(w, heading+` === 'All endpoints are working'`)
 	w.wantAppAndDB()
+	b.quiet()
+}
+
+func TestCanceledRecreationLeavesAWaitingEndpointUnchanged(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.addAppAndDB(simulator.EndpointStateRejected, simulator.EndpointStateRejected)
+	w.post("faults", `{"method":"PUT","path":"privateEndpoints/db","status":503,"times":-1}`)
+	b := open(t, w.page(""))
+	b.click("Re-create…")
+	b.click("Re-create 2")
+	b.settleUntil(w, `document.body.innerText.includes('Could not re-create db yet')`)
+	b.click("Cancel the remaining steps")
+	w.wantDeleted("db")
+	b.sees("1 re-creation did not finish")
+	b.quiet()
+}
+
+func TestStaticEndpointIsNotDeletedWhileADynamicOneIsMissing(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.addAppAndDB(simulator.EndpointStateRejected, simulator.EndpointStateRejected)
+	w.post("faults", `{"method":"PUT","path":"privateEndpoints/db","status":409}`)
+	b := open(t, w.page("#/endpoints/app"))
+	b.click("Delete and re-create")
+	b.sees("Re-creating app")
+	b.load(w.page("#/endpoints/db"))
+	b.click("Delete and re-create")
+	b.sees("Re-creating db")
+	w.wantDeleted("app")
+	b.settleUntil(w, `document.querySelector('.message').innerText.startsWith('Re-created app. 1 of 2 failed: db.')`)
 	b.quiet()
 }

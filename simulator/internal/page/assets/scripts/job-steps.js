@@ -12,12 +12,29 @@ import { addressAtRisk, find, hasStaticAddress, isStray, nameOf, obstacleOf, ren
  * Job contains the remaining steps for one endpoint. planned is the initial number of steps.
  * seen is the endpoint's row when the user chose the action. registration is the path of the
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
- * sent reports whether the job has sent a request.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, seen: Seen, registration: string, registrations: string}} Job
+ * sent reports whether the job has sent a request. isStatic reports whether the endpoint has a static IP address.
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
 const mayWork = (status) => status === 'Pending' || status === 'Approved';
+
+/**
+ * mustWaitForTurn reports whether a re-creation has to leave its endpoint in place for now. No endpoint
+ * with a dynamic IP address can be created while a static one is missing from its subnet, so the two
+ * kinds are never missing together. The static ones go first.
+ * @param {Job} job
+ * @param {Job[]} running
+ * @param {Snapshot} now
+ */
+export async function mustWaitForTurn(job, running, now) {
+  const state = endpointIn(job, now)?.provisioningState;
+  if (job.action !== 're-create' || !state || state === 'Deleting') return false;
+  const peers = running.filter((p) => p.action === 're-create' && p.subnetId.toLowerCase() === job.subnetId.toLowerCase());
+  if (peers.length === 1) return false;
+  for (const p of peers) p.isStatic ??= hasStaticAddress(p.definition?.body || await look(azurePath(p.id)));
+  return peers.some((p) => p.isStatic !== job.isStatic && (p.steps.includes('CreateEndpoint') || p.isStatic && p.steps[0] === 'Plan'));
+}
 
 /** planJob sets a job's steps from the current state of its endpoint. @param {Job} job @param {Snapshot} now */
 export async function planJob(job, now) {
@@ -30,8 +47,9 @@ export async function planJob(job, now) {
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
   const steps = isNew ? [] : job.action === 'accept' ? ['Accept'] : job.action === 'repair' ? repairSteps(r) : await deletionSteps(r, group);
   if (job.action === 're-create') {
-    job.definition ||= await definitionOf(r.id);
-    if (!isNew) mustWaitForAddress(job, now); // throws before anything is deleted
+    const definition = job.definition || await definitionOf(r.id);
+    if (!isNew) mustWaitForAddress({ ...job, definition }, now); // throws before anything is deleted
+    job.definition = definition;
     steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']));
     if (group) steps.push('WaitForDiscovery', 'Accept');
   } else if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
@@ -63,8 +81,8 @@ async function canBeKept(job, current, r) {
  * @param {Snapshot} now
  */
 function mustWaitForAddress(job, now) {
-  const vacancy = hasStaticAddress(job) ? undefined : vacancyIn(job.subnetId, now);
-  if (vacancy?.error) throw new Refusal(addressAtRisk(vacancy), '', 409);
+  const vacancy = hasStaticAddress(job.definition?.body) ? undefined : vacancyIn(job.subnetId, now);
+  if (vacancy?.error) throw new Refusal(`${job.planned || job.retried ? '' : 'It was left unchanged. '}${addressAtRisk(vacancy)}`, '', 409);
   return Boolean(vacancy);
 }
 

@@ -1,7 +1,7 @@
 // Deleting, re-creating, repairing and accepting endpoints. These actions take several steps or wait for the rate
 // limit, so each is a job that continues whenever the simulator state changes, also after a page reload.
 import { call, messageOf, Refusal } from './api.js';
-import { planJob, takeSteps } from './job-steps.js';
+import { mustWaitForTurn, planJob, takeSteps } from './job-steps.js';
 import { say, setTasks, store } from './store.js';
 import { many, nameOf, namesOf } from './rows.js';
 
@@ -150,6 +150,7 @@ function interruptJobs() {
 /** stepJob plans a job if necessary, and takes its next steps. @param {Job} job @param {import('./store.js').Snapshot} now */
 async function stepJob(job, now) {
   if (job.steps[0] === 'Plan') {
+    if (await mustWaitForTurn(job, runningJobs(), now)) return;
     await planJob(job, now);
     if (!jobs().includes(job)) return;
     if (job.definition) saveJobs(jobs()); // a reload during the deletion must find the definition
@@ -230,6 +231,7 @@ async function stepJobs() {
       failJob(job, e);
       say(`${queue.total > 1 ? `${queue.failures.length} of ${queue.total} failed. ` : ''}Could not ${what}. ${messageOf(e)}`, 'bad');
       reportEnd();
+      rerun = true; // other jobs may have waited for this one
     }
     if (job.steps.join() !== before) saveJobs(jobs());
   }

@@ -157,8 +157,8 @@ export function renewalObstacleOf(r) {
   return obstacleOf(r) || (full || most && present > most ? 'Its virtual network is full.' : '');
 }
 
-/** hasStaticAddress reports whether the settings that a job has kept ask for an IP address. @param {import('./store.js').Task} task */
-export const hasStaticAddress = ({ definition }) => Boolean(definition?.body.properties.ipConfigurations.some((/** @type {any} */ c) => c.properties.privateIPAddress));
+/** hasStaticAddress reports whether a private endpoint asks for an IP address. @param {any} endpoint in Azure's format */
+export const hasStaticAddress = (endpoint) => Boolean(endpoint?.properties?.ipConfigurations?.some((/** @type {any} */ c) => c.properties.privateIPAddress));
 
 /**
  * vacancyIn returns a re-creation whose static IP address is free in a subnet, preferring one that has
@@ -167,7 +167,7 @@ export const hasStaticAddress = ({ definition }) => Boolean(definition?.body.pro
  * @param {import('./store.js').Snapshot | null} [snapshot]
  */
 export function vacancyIn(subnetId, snapshot = store.snapshot) {
-  const statics = [...store.tasks.values()].filter((task) => hasStaticAddress(task) && task.subnetId.toLowerCase() === subnetId.toLowerCase());
+  const statics = [...store.tasks.values()].filter((task) => hasStaticAddress(task.definition?.body) && task.subnetId.toLowerCase() === subnetId.toLowerCase());
   if (!statics.length) return undefined;
   const present = new Set(snapshot?.privateEndpoints.filter((e) => e.provisioningState !== 'Deleting').map((e) => e.id.toLowerCase()));
   const vacant = statics.filter((task) => !present.has(task.key));
