@@ -20,7 +20,8 @@ import (
 // and proxies can show, with headers, bodies and timings. Secrets read REDACTED, see
 // [Exchange]. Times are simulated: the wait for a reply is zero unless a fault delayed
 // it. Hosts are those of the public clouds. A request whose exchange the journal has
-// dropped says so in its comment.
+// dropped says so in its comment. A response is what the client received, and has the
+// status 0 if it received none.
 func (j Journal) WriteHAR(w io.Writer) error {
 	// One entry at a time is in memory: with their bodies, all of them may be large.
 	archive := har{harLog{Version: "1.2", Creator: harCreator{"tidbprivatelink simulator", "0.1"}, Entries: []harEntry{}, Comment: j.forgotten()}}
@@ -128,12 +129,15 @@ func harOf(e Entry) harEntry {
 	blank := harMessage{HTTPVersion: "HTTP/1.1", Cookies: []HeaderField{}, Headers: []HeaderField{}, HeadersSize: -1, BodySize: -1}
 	h := harEntry{Started: e.Time, Comment: e.Route + ", by " + cmp.Or(e.Caller, unknownCaller)}
 	h.Request = harRequest{harMessage: blank, Method: e.Method, URL: "https://" + publicHost(e.Cloud) + (&url.URL{Path: e.Path, RawQuery: e.Query}).RequestURI(), Query: queryFields(e.Query)}
-	h.Response = harResponse{harMessage: blank, Status: e.Status, StatusText: http.StatusText(e.Status)}
+	h.Response = harResponse{harMessage: blank}
 	if e.Fault != "" {
 		h.Comment += ", " + e.FaultID + " " + string(e.Fault)
 	}
-	if e.GaveUp {
-		h.Comment += ", the client gave up before the response"
+	delivered := e.undelivered() == ""
+	if delivered {
+		h.Response.Status, h.Response.StatusText = e.Status, http.StatusText(e.Status)
+	} else {
+		h.Comment += ", " + e.undeliveredText()
 	}
 	if e.Behind > 0 {
 		h.Comment += ", read " + e.Behind.String() + " behind"
@@ -143,15 +147,23 @@ func harOf(e Entry) harEntry {
 		h.Comment += ", headers and bodies were dropped: raise Options.JournalBytes to keep more"
 		return h
 	}
-	h.Time = float64(x.Took) / float64(time.Millisecond)
-	h.Timings.Wait = h.Time
 	h.Request.Headers, h.Request.BodySize = x.RequestHeader, x.RequestSize
-	h.Response.Headers, h.Response.BodySize = x.ResponseHeader, x.ResponseSize
 	if x.RequestSize > 0 {
 		h.Request.PostData = &harBody{fieldOf(x.RequestHeader, "Content-Type"), string(x.RequestBody)}
 	}
-	h.Response.Content = harContent{Size: x.ResponseSize, harBody: harBody{fieldOf(x.ResponseHeader, "Content-Type"), string(x.ResponseBody)}}
-	if x.ResponseSize > maxKeptBody {
+	if !delivered {
+		return h
+	}
+	h.Time = float64(x.Took) / float64(time.Millisecond)
+	h.Timings.Wait = h.Time
+	body, size := x.ResponseBody, x.ResponseSize
+	if e.Fault == FaultKindTruncate {
+		size /= 2
+		body = body[:min(len(body), size)]
+	}
+	h.Response.Headers, h.Response.BodySize = x.ResponseHeader, size
+	h.Response.Content = harContent{Size: size, harBody: harBody{fieldOf(x.ResponseHeader, "Content-Type"), string(body)}}
+	if size > maxKeptBody {
 		h.Response.Content.Comment = "the journal keeps only the first 64 KiB"
 	}
 	return h

@@ -35,6 +35,7 @@ type archive struct {
 				BodySize    int
 			}
 			Response struct {
+				Status  int
 				Headers []simulator.HeaderField
 				Content struct {
 					Size                    int

@@ -34,14 +34,7 @@ func (j Journal) WriteMermaid(w io.Writer) error {
 				request += " (validate only)"
 			}
 			fmt.Fprintf(&b, "    %s->>%s: %s\n", caller, e.Cloud, request)
-			reply := fmt.Sprint(e.Status)
-			if e.Fault != "" {
-				reply += " (" + string(e.Fault) + ")"
-			}
-			if e.GaveUp {
-				reply += ", but the client gave up"
-			}
-			fmt.Fprintf(&b, "    %s-->>%s: %s\n", e.Cloud, caller, reply)
+			fmt.Fprintf(&b, "    %s\n", mermaidResponse(e, caller))
 		case e.Resource == "" && e.Command != "":
 			fmt.Fprintf(&b, "    %s->>%s: %s\n", caller, e.Cloud, e.Command)
 		default:
@@ -53,6 +46,18 @@ func (j Journal) WriteMermaid(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// mermaidResponse returns an arrow for a response that reached the caller, and otherwise a note.
+func mermaidResponse(e Entry, caller string) string {
+	line := fmt.Sprintf("%s-->>%s: %d", e.Cloud, caller, e.Status)
+	if e.undelivered() != "" {
+		line = fmt.Sprintf("Note over %s,%s: %s", caller, e.Cloud, e.undeliveredText())
+	}
+	if e.Fault != "" {
+		line += " (" + string(e.Fault) + ")"
+	}
+	return line
 }
 
 // mermaidCallers writes a participant for each caller and returns their IDs by name. The

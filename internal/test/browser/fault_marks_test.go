@@ -44,6 +44,7 @@ func TestTimelineShowsThatAClientGaveUp(t *testing.T) {
 	}
 	b.click("read orders")
 	b.sees("The client is still waiting")
+	b.sees("Undelivered response")
 	giveUp()
 	wait()
 	b.until(latestResult + ` === 'No response'`)
