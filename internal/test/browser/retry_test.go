@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
@@ -63,4 +64,32 @@ func TestRecreationUnderALastingErrorCanBeCanceled(t *testing.T) {
 	b.settleUntil(w, isReady)
 	wantSettings()
 	b.quiet()
+}
+
+func TestFailedRetryShowsItsCause(t *testing.T) {
+	t.Parallel()
+	const cause = "Azure returned an error: Forbidden (injected fault)."
+	for footer, endpoints := range map[string][]string{
+		"Could not re-create one. " + cause:              {"one"},
+		"2 of 2 failed: one, two. First error: " + cause: {"one", "two"},
+	} {
+		t.Run(fmt.Sprint(len(endpoints)), func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			w.add(simulator.EndpointStateRejected, endpoints...)
+			for _, status := range []int{409, 403} {
+				w.must(w.sim.InjectFault(simulator.Fault{Method: "PUT", Status: status, Times: len(endpoints)}))
+			}
+			b := open(t, w.page(""))
+			b.click("Re-create…")
+			b.verdict(map[int]string{1: "Re-create one?", 2: "Re-create 2 endpoints?"}[len(endpoints)])
+			b.click("Re-create")
+			b.settleUntil(w, `document.querySelector('.progress')?.innerText.includes('did not finish')`)
+			b.click("Retry")
+			b.until(`document.querySelector('.message').innerText === ` + quoted(footer))
+			b.until(fmt.Sprintf(`document.querySelector('.panel').innerText.split(%s).length - 1 === %d`, quoted(cause), len(endpoints)))
+			b.review(fmt.Sprint("failed-retry-", len(endpoints)))
+			b.quiet()
+		})
+	}
 }

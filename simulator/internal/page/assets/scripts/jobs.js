@@ -44,6 +44,12 @@ export function jobProgress() {
 /** jobFailures returns the failed jobs of the latest batch. The error of a single job fits in the bottom bar. */
 export const jobFailures = () => queue.total > 1 ? queue.failures : [];
 
+/** @param {Job} job @param {string} reason @returns {Setback} */
+const setbackOf = ({ key, id, action }, reason) => ({ key, name: nameOf(id), action, reason });
+
+/** setbacks returns the failures of the latest batch and those of the stopped jobs, one for each endpoint. */
+export const setbacks = () => [...new Map([...jobFailures(), ...jobs().flatMap((job) => job.error ? setbackOf(job, job.error) : [])].map((f) => [f.key, f])).values()];
+
 /** dismissFailures forgets the failures of a batch that has ended. */
 export function dismissFailures() {
   Object.assign(queue, noBatch());
@@ -77,7 +83,8 @@ function reportEnd() {
   const { total, done, failures } = queue, unneeded = total - done.length - failures.length;
   if (runningJobs().length || total === 1 && failures.length) return;
   const changes = [...Map.groupBy(done, (d) => d.action)].map(([action, list]) => `${doneLabels[action]} ${list.length === 1 ? list[0].name : many(list.length, 'endpoint')}.`);
-  const parts = [...changes, unneeded && `${many(unneeded, 'endpoint')} needed no change.`, failures.length && `${failures.length} of ${total} failed: ${namesOf(failures)}.`];
+  const failed = failures.length && `${failures.length} of ${total} failed: ${namesOf(failures)}. ${failures.length > 1 ? 'First error: ' : ''}${failures[0].reason}`;
+  const parts = [...changes, unneeded && `${many(unneeded, 'endpoint')} needed no change.`, failed];
   say(parts.filter(Boolean).join(' '), failures.length ? 'bad' : 'good');
 }
 
@@ -118,7 +125,7 @@ const hasDefinition = (job) => job.action === 're-create' && Boolean(job.definit
 /** failJob ends a job. If the old endpoint is gone and the new one is incomplete, the job only stops. @param {Job} job @param {unknown} e */
 function failJob(job, e) {
   const deleted = job.retried || !job.steps.includes('WaitForEndpoint'), complete = job.steps[0] === 'Accept';
-  queue.failures.push({ key: job.key, name: nameOf(job.id), action: job.action, reason: messageOf(e) });
+  queue.failures.push(setbackOf(job, messageOf(e)));
   saveJobs([...otherJobs(job), ...hasDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
 }
 
