@@ -121,3 +121,20 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// Stored files must keep opening. Version 4 of the YAML library rejects these, so the project uses version 3.
+func TestLenientSyntaxIsAccepted(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"tags: {team: -}":               "-",
+		`tags: {team: "shop"}# comment`: "shop",
+		`tags: {team: "it\'s"}`:         "it's",
+	} {
+		root, err := Parse([]byte(text))
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+		} else if got := root.Content[1].Content[1].Value; got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
