@@ -94,7 +94,7 @@ func TestRepairKeepsWhatOthersAdded(t *testing.T) {
 			if got := transport.headers[1].Get("If-Match"); got != `W/"e"` {
 				t.Errorf("If-Match %q, want the ETag that was read", got)
 			}
-			if transport.queries[0] != "api-version=2026-01-01" || transport.queries[1] != transport.queries[0] {
+			if transport.queries[0] != "api-version=2026-05-01" || transport.queries[1] != transport.queries[0] {
 				t.Errorf("queries %q", transport.queries)
 			}
 		})
@@ -137,7 +137,7 @@ func TestRepairReadsAndWritesOneAPIVersion(t *testing.T) {
 	if _, err := client.BeginRepairPrivateEndpoint(t.Context(), endpointID, parameters(), nil); err != nil {
 		t.Fatal(err)
 	}
-	const want = "api-version=2026-01-01"
+	const want = "api-version=2026-05-01"
 	if read, write := transport.queries[2], transport.queries[3]; read != want || write != want {
 		t.Errorf("the repair reads with %q and writes with %q, want %q", read, write, want)
 	}

@@ -51,12 +51,12 @@ var azureModules = []struct {
 	about         *regexp.Regexp
 }{
 	{sdk + "network/armnetwork/v12", "Microsoft.Network", regexp.MustCompile(`^/subscriptions/.*/providers/Microsoft\.Network/(privateEndpoints|privateLinkServices|virtualNetworks|networkInterfaces|publicIPAddresses|applicationSecurityGroups|networkSecurityGroups|routeTables|publicIPPrefixes|natGateways|loadBalancers|ipGroups|locations)(/|$)`)},
-	{sdk + "privatedns/armprivatedns", "Private DNS", regexp.MustCompile(`^/subscriptions/`)},
+	{sdk + "privatedns/armprivatedns/v2", "Private DNS", regexp.MustCompile(`^/subscriptions/`)},
 	{sdk + "storage/armstorage", "Microsoft.Storage", regexp.MustCompile(`^/subscriptions/.*/storageAccounts(/\{accountName\}(/[^/]+|/private.*)?)?$`)},
 	{sdk + "resources/armresources", "Microsoft.Resources", regexp.MustCompile(`^/subscriptions/`)},
 	{sdk + "resources/armlocks", "Locks", regexp.MustCompile(`^/subscriptions/`)},
 	{sdk + "authorization/armauthorization/v2", "Permissions", regexp.MustCompile(`^/subscriptions/.*/permissions$`)},
-	{sdk + "resources/armsubscriptions", "Subscriptions and tenants", regexp.MustCompile(`^/(subscriptions|tenants)`)},
+	{sdk + "resources/armsubscriptions/v2", "Subscriptions and tenants", regexp.MustCompile(`^/(subscriptions|tenants)`)},
 }
 
 // azureOperations reads the operations once. They are grouped like azureModules.

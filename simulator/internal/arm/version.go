@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
 )
 
 // Recent reports whether an api-version shows what Azure changed in all versions at once in
@@ -35,4 +37,13 @@ func (c *Call) checkTypeVersion() *Error {
 		}
 	}
 	return errNoProviderFound(location, c.Version, t.Path, known)
+}
+
+// describedVersion returns the api-version by which a body is checked. A version that was newer than
+// the description when the request was saved stays newer, so its undescribed fields are accepted again.
+func (c *Call) describedVersion() string {
+	if c.Version > "2026-01-01" && !c.State.Has(kernel.DescribedToMay2026) {
+		return "9999-12-31"
+	}
+	return c.Version
 }
