@@ -11,7 +11,6 @@ import (
 	"unicode/utf16"
 
 	"github.com/chromedp/cdproto/browser"
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 	"github.com/google/go-cmp/cmp"
 
@@ -25,7 +24,7 @@ func TestButtonsStay(t *testing.T) {
 	w := newWorld(t, &simulator.Options{Clock: simulator.Speed(1), Seed: 1})
 	b := open(t, w.page(""))
 	for _, width := range []int64{1280, 360} {
-		b.run(emulation.SetDeviceMetricsOverride(width, 900, 1, false))
+		b.run(viewport(width, 900))
 		places := func() (at map[string][4]float64) {
 			b.eval(`Object.fromEntries([...document.querySelectorAll('.clock button, .top a')].filter(e => e.getClientRects().length && !e.closest('.message')).map(e => { const r = e.getBoundingClientRect(); return [e.id || e.textContent, [r.x, r.y, r.width, r.height]]; }))`, &at)
 			return at
@@ -77,8 +76,9 @@ func TestWorldIsKept(t *testing.T) {
 
 	folder := t.TempDir()
 	saved := filepath.Join(folder, "privatelinksim.json")
-	allow := browser.SetDownloadBehavior(browser.SetDownloadBehaviorBehaviorAllow)
-	b.run(allow.WithDownloadPath(folder).WithBrowserContextID(b.browserContext))
+	b.run(send(browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{
+		Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: folder, BrowserContextID: b.browserContext,
+	}))
 	b.click("Save")
 	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		if info, err := os.Stat(saved); err == nil && info.Size() > 0 {
@@ -97,11 +97,11 @@ func TestWorldIsKept(t *testing.T) {
 	if err := os.WriteFile(other, []byte("notes"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	b.run(chromedp.SetUploadFiles("input[type=file]", []string{other}, chromedp.ByQuery))
+	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{other}))
 	b.click("Replace state")
 	b.sees("Could not load notes.txt. Invalid state file")
 	saveAsUTF16(t, saved) // the server decodes the file, as for -state
-	b.run(chromedp.SetUploadFiles("input[type=file]", []string{saved}, chromedp.ByQuery))
+	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{saved}))
 	b.verdict("Load privatelinksim.json?")
 	if n := len((&world{T: t, base: base}).snapshot().PrivateEndpoints); n != 0 {
 		t.Errorf("the state has %d endpoints before loading is confirmed, want 0", n)

@@ -1,13 +1,10 @@
 package browser
 
 import (
-	"context"
 	"sync/atomic"
 	"testing"
 
-	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
-	"github.com/chromedp/chromedp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
@@ -23,15 +20,12 @@ const observeFrame = `new MutationObserver(() => {
 func (b *tab) watchFrame() {
 	b.Helper()
 	var wrong atomic.Pointer[string]
-	chromedp.ListenTarget(b.ctx, func(event any) {
+	b.listen(func(event any) {
 		if call, ok := event.(*runtime.EventBindingCalled); ok {
 			wrong.Store(&call.Payload)
 		}
 	})
-	b.run(runtime.AddBinding("reportFrame"), chromedp.ActionFunc(func(ctx context.Context) error {
-		_, err := page.AddScriptToEvaluateOnNewDocument(observeFrame).Do(ctx)
-		return err
-	}))
+	b.run(send(runtime.AddBinding, runtime.AddBindingParams{Name: "reportFrame"}), preload(observeFrame))
 	b.Cleanup(func() {
 		if order := wrong.Load(); order != nil {
 			b.Errorf("the page's parts were in the order %q, want the header, the list and the footer", *order)

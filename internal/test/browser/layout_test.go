@@ -3,8 +3,7 @@ package browser
 import (
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
 )
 
 // TestLayout checks that every panel has at most one primary button, no clipped content and no raw
@@ -53,7 +52,7 @@ func TestNothingJumps(t *testing.T) {
 	point := func(fragment string) {
 		b.load(w.page(fragment))
 		b.until(`document.querySelector('.rows .name a')`)
-		b.run(input.DispatchMouseEvent(input.MouseMoved, 300, 200))
+		b.run(chromedp.MouseEvent(chromedp.MouseMoved, 300, 200))
 		b.until(`document.querySelector('.rows').matches(':hover')`)
 	}
 	// Every status must be painted, or the result would depend on which updates the browser combines.
@@ -92,7 +91,7 @@ func TestPhone(t *testing.T) {
 	t.Parallel()
 	w, _ := rich(t)
 	b := open(t, w.page(""))
-	b.run(emulation.SetDeviceMetricsOverride(390, 844, 1, false))
+	b.run(viewport(390, 844))
 	covered := `document.querySelector('.panel').checkVisibility({visibilityProperty: true})`
 	b.until(names + `.length === 4 && !` + covered)
 	b.sees("1 of 4 broken")

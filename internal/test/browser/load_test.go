@@ -27,7 +27,7 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 
 	b := open(t, newServedWorld(t, "-seed", "2").page(""))
 	b.until(`document.querySelector('#speed').innerText.startsWith('paused')`)
-	b.run(chromedp.SetUploadFiles("input[type=file]", []string{file}, chromedp.ByQuery))
+	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{file}))
 	b.click("Replace state")
 	b.until(`window.report = document.body.innerText.includes('Loaded saved.json') && document.body.innerText`)
 	var report string

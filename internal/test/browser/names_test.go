@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -33,7 +32,7 @@ func TestForeignNames(t *testing.T) {
 	w.accept(long, w.cluster, "10.0.0.8")
 	w.settle()
 	b := open(t, w.page(""))
-	b.run(emulation.SetDeviceMetricsOverride(360, 800, 1, false))
+	b.run(viewport(360, 800))
 	for _, fragment := range []string{"#/endpoints", "#/endpoints/" + long, "#/timeline", "#/timeline?only=all", "#/new", "#/clean", "#/todo", "#/faults"} {
 		b.load(w.page(fragment))
 		b.until(`document.querySelector('main')?.innerText.length > 60`)

@@ -47,7 +47,7 @@ func newTab(t *testing.T) *tab {
 	b.close = sync.OnceFunc(func() {
 		detach()
 		cancel()
-		if p.do(target.DisposeBrowserContext(browserContext).Do) != nil {
+		if p.dispose(browserContext) != nil {
 			p.stop() // the page must not outlive its test
 		}
 		idleBrowsers <- p
@@ -58,24 +58,29 @@ func newTab(t *testing.T) *tab {
 
 // createTab creates a browser context and a tab in it. chromedp.WithNewBrowserContext would work only
 // with the headless shell, because a full Chromium needs a new window for the tab.
-func (p *process) createTab(path string) (browserContext cdp.BrowserContextID, id target.ID, err error) {
+func (p *process) createTab(path string) (cdp.BrowserContextID, target.ID, error) {
 	if err := p.start(path); err != nil {
 		return "", "", err
 	}
-	err = p.do(func(ctx context.Context) (err error) {
-		if browserContext, err = target.CreateBrowserContext().Do(ctx); err == nil {
-			id, err = target.CreateTarget("about:blank").WithBrowserContextID(browserContext).WithNewWindow(true).Do(ctx)
-		}
-		return err
-	})
-	return browserContext, id, err
+	created, err := p.call(target.CreateBrowserContext, target.CreateBrowserContextParams{})
+	if err != nil {
+		return "", "", err
+	}
+	opened, err := p.call(target.CreateTarget, target.CreateTargetParams{URL: "about:blank", BrowserContextID: created.BrowserContextID, NewWindow: new(true)})
+	return created.BrowserContextID, opened.TargetID, err
 }
 
-// do sends commands to the browser instead of a tab.
-func (p *process) do(commands func(context.Context) error) error {
+// dispose deletes a browser context and closes its tabs.
+func (p *process) dispose(browserContext cdp.BrowserContextID) error {
+	_, err := p.call(target.DisposeBrowserContext, target.DisposeBrowserContextParams{BrowserContextID: browserContext})
+	return err
+}
+
+// call sends a command to the browser instead of a tab.
+func (p *process) call[P, R any](command cdp.Command[P, R], params P) (R, error) {
 	ctx, cancel := context.WithTimeout(p.ctx, patience)
 	defer cancel()
-	return commands(cdp.WithExecutor(ctx, chromedp.FromContext(ctx).Browser))
+	return chromedp.CallBrowser(ctx, command, params)
 }
 
 // start starts the process, unless it is running.
@@ -84,8 +89,9 @@ func (p *process) start(path string) error {
 		return nil
 	}
 	p.stop() // removes the files of a process that has crashed
+	// chromedp disables the sandbox only for root, for whom Chromium cannot use it.
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WSURLReadTimeout(patience),
+		chromedp.ExecPath(path), chromedp.StartTimeout(patience),
 		chromedp.Flag("disable-dev-shm-usage", true), chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-software-rasterizer", true),
 		// privatelinksim has its own CA certificate.
 		chromedp.Flag("allow-insecure-localhost", true),
@@ -95,7 +101,7 @@ func (p *process) start(path string) error {
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	p.ctx, _ = chromedp.NewContext(allocator) // stop cancels it
 	p.stop = stop
-	return chromedp.Run(p.ctx)
+	return chromedp.Do(p.ctx)
 }
 
 func TestTabsShareNoStorage(t *testing.T) {
@@ -127,7 +133,7 @@ func TestCrashedBrowserIsReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatalf("open a tab after the crash: %v", err)
 	}
-	if err := p.do(target.DisposeBrowserContext(browserContext).Do); err != nil {
+	if err := p.dispose(browserContext); err != nil {
 		t.Error(err)
 	}
 }

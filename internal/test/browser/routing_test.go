@@ -1,11 +1,7 @@
 package browser
 
 import (
-	"context"
 	"testing"
-
-	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/chromedp"
 )
 
 func TestNavigationRightAfterTheFirstRender(t *testing.T) {
@@ -18,10 +14,7 @@ func TestNavigationRightAfterTheFirstRender(t *testing.T) {
 	}).observe(document, { childList: true, subtree: true })`
 	w := newWorld(t, nil)
 	b := open(t, w.page(""))
-	b.run(chromedp.ActionFunc(func(ctx context.Context) error {
-		_, err := page.AddScriptToEvaluateOnNewDocument(navigateAtOnce).Do(ctx)
-		return err
-	}))
+	b.run(preload(navigateAtOnce))
 	b.load(w.page(""))
 	b.until(`document.querySelector('a[href^="#/faults"][aria-current="page"]')`)
 	b.quiet()

@@ -11,8 +11,10 @@ import (
 // looks sets the window size and the color scheme.
 func (b *tab) looks(width, height int64, scheme string) {
 	b.Helper()
-	b.run(emulation.SetDeviceMetricsOverride(width, height, 1, false),
-		emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}))
+	b.run(viewport(width, height),
+		send(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+			Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}},
+		}))
 }
 
 // TestScreenshots captures every panel with 0, 1, 20 and 300 endpoints if

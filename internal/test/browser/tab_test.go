@@ -72,12 +72,11 @@ func requireChromium(t *testing.T) string {
 func open(t *testing.T, address string) *tab {
 	t.Helper()
 	b := newTab(t)
-	ctx := b.ctx
 	home, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	chromedp.ListenTarget(ctx, func(event any) {
+	b.listen(func(event any) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		switch e := event.(type) {
@@ -86,20 +85,18 @@ func open(t *testing.T, address string) *tab {
 				b.foreign = append(b.foreign, e.Request.URL)
 			}
 		case *log.EventEntryAdded:
-			if e.Entry.Level == log.LevelError {
+			if e.Entry.Level == log.EntryLevelError {
 				b.wrong = append(b.wrong, e.Entry.Text+" "+e.Entry.URL)
 			}
 		case *page.EventJavascriptDialogOpening: // the warning about unfinished jobs
-			go func() { _ = chromedp.Run(ctx, page.HandleJavaScriptDialog(true)) }() // if this fails, the navigation times out
+			accept := send(page.HandleJavaScriptDialog, page.HandleJavaScriptDialogParams{Accept: true})
+			go func() { _ = chromedp.Do(b.ctx, accept) }() // if this fails, the navigation times out
 		case *runtime.EventExceptionThrown:
-			b.wrong = append(b.wrong, e.ExceptionDetails.Error())
+			b.wrong = append(b.wrong, (&chromedp.ExceptionError{ExceptionDetails: e.ExceptionDetails}).Error())
 		}
 	})
-	if err := chromedp.Run(ctx); err != nil { // the tab stays open for as long as ctx lives
-		t.Fatalf("attach to the tab: %v", err)
-	}
 	b.watchFrame()
-	b.run(network.Enable(), log.Enable(), emulation.SetDeviceMetricsOverride(1280, 900, 1, false), chromedp.Navigate(address))
+	b.run(send(network.Enable, network.EnableParams{}), send(log.Enable, cdp.Empty{}), viewport(1280, 900), chromedp.Navigate(address))
 	t.Cleanup(func() { // before the tab closes
 		if t.Failed() {
 			b.shoot(strings.ReplaceAll(t.Name(), "/", "-") + "-failed")
@@ -108,13 +105,48 @@ func open(t *testing.T, address string) *tab {
 	return b
 }
 
-func (b *tab) run(actions ...chromedp.Action) {
+// listen passes the tab's events to handle, which must not block. The first call attaches to the tab.
+func (b *tab) listen(handle func(event any)) {
+	b.Helper()
+	if err := chromedp.Listen(b.ctx, handle); err != nil {
+		b.Fatalf("attach to the tab: %v", err)
+	}
+}
+
+// send returns an action that sends a command to the tab and discards the result.
+func send[P, R any](command cdp.Command[P, R], params P) chromedp.Action[chromedp.Void] {
+	return chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, command, params)
+		return err
+	})
+}
+
+// viewport returns an action that sets the size of the page.
+func viewport(width, height int64) chromedp.Action[chromedp.Void] {
+	return send(emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: width, Height: height, DeviceScaleFactor: 1})
+}
+
+// preload returns an action that makes each new document run a script before its own scripts.
+func preload(script string) chromedp.Action[chromedp.Void] {
+	return send(page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
+}
+
+// run runs actions in order.
+func (b *tab) run(actions ...chromedp.Action[chromedp.Void]) {
+	b.Helper()
+	b.get(chromedp.Steps(actions...))
+}
+
+// get runs an action and returns its result.
+func (b *tab) get[T any](action chromedp.Action[T]) T {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
-	if err := chromedp.Run(ctx, actions...); err != nil {
+	result, err := chromedp.Run(ctx, action)
+	if err != nil {
 		b.Fatalf("the browser: %v\nconsole: %q", err, b.console())
 	}
+	return result
 }
 
 // load loads the page anew at another of its addresses.
@@ -147,7 +179,13 @@ func (b *tab) console() []string {
 // eval evaluates an expression, which may be a promise.
 func (b *tab) eval(expression string, into any) {
 	b.Helper()
-	b.run(chromedp.Evaluate(expression, into, func(p *runtime.EvaluateParams) *runtime.EvaluateParams { return p.WithAwaitPromise(true) }))
+	value := b.get(chromedp.Evaluate[[]byte](expression, chromedp.EvalAwaitPromise))
+	if into == nil {
+		return
+	}
+	if err := json.Unmarshal(value, into); err != nil { // undefined is empty, and therefore an error
+		b.Fatalf("%s has the value %q: %v\nconsole: %q", expression, value, err, b.console())
+	}
 }
 
 // until waits until an expression is true. An exception counts as false, because the element may
@@ -156,12 +194,11 @@ func (b *tab) until(expression string) {
 	b.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
-	var ok bool
-	var thrown *runtime.ExceptionDetails
+	var thrown *chromedp.ExceptionError
 	for {
-		if err := chromedp.Run(ctx, chromedp.Evaluate(`Boolean(`+expression+`)`, &ok)); err != nil && !errors.As(err, &thrown) {
-			var text string
-			_ = chromedp.Run(b.ctx, chromedp.Evaluate(`document.body.innerText`, &text))
+		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`Boolean(`+expression+`)`))
+		if err != nil && !errors.As(err, &thrown) {
+			text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.body.innerText`))
 			b.Fatalf("%s does not become true: %v\nlast thrown: %v\nconsole: %q\nthe page:\n%s", expression, err, thrown, b.console(), text)
 		}
 		if ok {
@@ -200,7 +237,7 @@ func (b *tab) click(name string) {
 				else { event.preventDefault(); event.stopImmediatePropagation(); }
 			}, {capture: true, signal: window.hand.signal});
 		})()`, nil)
-		b.run(chromedp.Click(`[data-hand]`, chromedp.ByQuery))
+		b.run(chromedp.Click(chromedp.CSS(`[data-hand]`)))
 		b.eval(`(() => { window.hand.abort(); return window.hand.met; })()`, &met)
 	}
 }
@@ -209,17 +246,17 @@ func (b *tab) click(name string) {
 func (b *tab) press(keys ...string) {
 	b.Helper()
 	for _, key := range keys {
-		b.run(input.DispatchKeyEvent(input.KeyRawDown).WithKey(key), input.DispatchKeyEvent(input.KeyUp).WithKey(key))
+		b.run(send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeRawKeyDown, Key: key}),
+			send(input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyUp, Key: key}))
 	}
 }
 
 // fill types a text into an input, in place of what is there.
 func (b *tab) fill(selector, text string) {
 	b.Helper()
-	b.run(chromedp.WaitVisible(selector, chromedp.ByQuery), chromedp.Focus(selector, chromedp.ByQuery))
+	b.run(chromedp.WaitVisible(chromedp.CSS(selector)), chromedp.Focus(chromedp.CSS(selector)))
 	b.eval(`document.querySelector(`+quoted(selector)+`).select()`, nil)
-	// chromedp.SendKeys reads the element's attributes without a lock, which races with their updates.
-	b.run(chromedp.KeyEvent("\b"), chromedp.Focus(selector, chromedp.ByQuery), chromedp.KeyEvent(text))
+	b.run(chromedp.KeyEvent("\b"), chromedp.SendKeys(chromedp.CSS(selector), text))
 }
 
 // choose picks an option by its value.
@@ -235,8 +272,8 @@ func (b *tab) shoot(name string) {
 	if folder == "" {
 		return
 	}
-	var png []byte
-	if err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot(&png)); err != nil {
+	png, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
+	if err != nil {
 		b.Log(err)
 		return
 	}

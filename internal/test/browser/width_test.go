@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/profiler"
 	"github.com/chromedp/chromedp"
 
@@ -66,10 +66,7 @@ func TestAccessible(t *testing.T) {
 	}
 	w, fragments := rich(t)
 	b := open(t, w.page(""))
-	b.run(chromedp.ActionFunc(func(ctx context.Context) error {
-		_, err := page.AddScriptToEvaluateOnNewDocument(string(axe)).Do(ctx)
-		return err
-	}))
+	b.run(preload(string(axe)))
 	for i, fragment := range fragments {
 		for j, scheme := range []string{"light", "dark"} {
 			for _, width := range [][]int64{{1280}, {360}}[(i+j)%2] { // each look takes seconds
@@ -118,14 +115,12 @@ func fleet(t *testing.T, clusters int) *world {
 // body of a loop, while do was done.
 func (b *tab) work(do func()) (blocks int64) {
 	b.Helper()
-	b.run(profiler.Enable(), chromedp.ActionFunc(func(ctx context.Context) error {
-		_, err := profiler.StartPreciseCoverage().WithCallCount(true).WithDetailed(true).Do(ctx)
-		return err
-	}))
+	b.run(send(profiler.Enable, cdp.Empty{}),
+		send(profiler.StartPreciseCoverage, profiler.StartPreciseCoverageParams{CallCount: new(true), Detailed: new(true)}))
 	do()
-	b.run(chromedp.ActionFunc(func(ctx context.Context) error {
-		scripts, _, err := profiler.TakePreciseCoverage().Do(ctx)
-		for _, script := range scripts {
+	b.run(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		coverage, err := cdp.Call(ctx, t, profiler.TakePreciseCoverage, cdp.Empty{})
+		for _, script := range coverage.Result {
 			if !strings.Contains(script.URL, "/_sim/page/") {
 				continue // the test's own
 			}
@@ -136,7 +131,7 @@ func (b *tab) work(do func()) (blocks int64) {
 			}
 		}
 		return err
-	}), profiler.StopPreciseCoverage(), profiler.Disable())
+	}), send(profiler.StopPreciseCoverage, cdp.Empty{}), send(profiler.Disable, cdp.Empty{}))
 	return blocks
 }
 
