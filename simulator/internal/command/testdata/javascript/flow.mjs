@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 
 // An import opens all of the SDK's files at once, which exceeds a limit of 256 open files.
 const require = createRequire(import.meta.url);
-const { NetworkManagementClient } = require("@azure/arm-network");
+const { NetworkManagementClient, restorePoller } = require("@azure/arm-network");
 const { PrivateDnsManagementClient } = require("@azure/arm-privatedns");
 const { ResourceManagementClient } = require("@azure/arm-resources");
 const { StorageManagementClient } = require("@azure/arm-storage");
@@ -50,24 +50,25 @@ function refused(promise, status, code) {
 
 async function create() {
   assert.equal((await resources.resourceGroups.createOrUpdate(group, { location })).properties.provisioningState, "Succeeded");
-  const vnet = await network.virtualNetworks.beginCreateOrUpdateAndWait(group, "vnet", {
+  const vnet = await network.virtualNetworks.createOrUpdate(group, "vnet", {
     location,
     addressSpace: { addressPrefixes: ["10.0.0.0/16"] },
     subnets: [{ name: "default", addressPrefix: "10.0.0.0/24" }],
   });
   assert.deepEqual([vnet.provisioningState, vnet.subnets[0].name], ["Succeeded", "default"]);
 
-  const poller = await network.privateEndpoints.beginCreateOrUpdate(group, "to-tidb", {
+  const poller = network.privateEndpoints.createOrUpdate(group, "to-tidb", {
     location,
     subnet: { id: vnet.subnets[0].id },
     manualPrivateLinkServiceConnections: [
       { name: "tidb", privateLinkServiceId: env.TIDBCLOUD_SERVICE_ID, requestMessage: "please" },
     ],
   });
-  assert.match(poller.getOperationState().status, /^(running|succeeded)$/); // time goes on, however busy the machine is
+  await poller.submitted();
+  assert.match(poller.operationState.status, /^(running|succeeded)$/); // time goes on, however busy the machine is
   // Another process goes on with the operation.
-  const saved = poller.toString();
-  const resumed = await network.privateEndpoints.beginCreateOrUpdate(group, "to-tidb", {}, { resumeFrom: saved });
+  const saved = await poller.serialize();
+  const resumed = restorePoller(network, saved, network.privateEndpoints.createOrUpdate);
   const endpoint = await resumed.pollUntilDone();
   assert.equal(endpoint.provisioningState, "Succeeded");
   const [connection] = endpoint.manualPrivateLinkServiceConnections;
@@ -78,7 +79,7 @@ async function create() {
 
   await refused(network.privateEndpoints.get(group, "nothing"), 404, "ResourceNotFound");
   await refused(network.privateEndpoints.list("nothing").next(), 404, "ResourceGroupNotFound");
-  await refused(network.subnets.beginDeleteAndWait(group, "vnet", "default"), 400, "InUseSubnetCannotBeDeleted");
+  await refused(network.subnets.delete(group, "vnet", "default"), 400, "InUseSubnetCannotBeDeleted");
   const stranger = new NetworkManagementClient(credential("wrong"), subscription, options);
   await assert.rejects(stranger.virtualNetworks.get(group, "vnet"), /AADSTS7000215/);
 
@@ -91,18 +92,18 @@ async function accepted() {
   assert.deepEqual((await all(network.privateEndpoints.list(group))).map((one) => one.name), ["to-tidb"]);
 
   for (let i = 0; i < 5; i++) {
-    await network.applicationSecurityGroups.beginCreateOrUpdateAndWait(group, `asg${i}`, { location });
+    await network.applicationSecurityGroups.createOrUpdate(group, `asg${i}`, { location });
   }
   const sizes = [];
   for await (const page of resources.resources.listByResourceGroup(group, { top: 3 }).byPage()) sizes.push(page.length);
   assert.ok(sizes.length > 1 && sizes.every((size) => size <= 3), `pages of ${sizes}`);
   assert.equal(sizes.reduce((a, b) => a + b), 8); // with the network, the endpoint and its interface
 
-  const made = await dns.privateZones.beginCreateOrUpdateAndWait(group, zone, { location: "global" });
+  const made = await dns.privateZones.createOrUpdate(group, zone, { location: "global" });
   // Private DNS accepts the request, and the operation fails.
-  await assert.rejects(dns.privateZones.beginCreateOrUpdateAndWait(group, zone, { location: "global" }, { ifMatch: "other" }), /PreconditionFailed/);
-  await assert.rejects(dns.privateZones.beginCreateOrUpdateAndWait(group, zone, { location: "global" }, { ifNoneMatch: "*" }), /PreconditionFailed/);
-  const tagged = await dns.privateZones.beginCreateOrUpdateAndWait(group, zone, { location: "global", tags: { env: "test" } }, { ifMatch: made.etag });
+  await assert.rejects(dns.privateZones.createOrUpdate(group, zone, { location: "global" }, { ifMatch: "other" }), /PreconditionFailed/);
+  await assert.rejects(dns.privateZones.createOrUpdate(group, zone, { location: "global" }, { ifNoneMatch: "*" }), /PreconditionFailed/);
+  const tagged = await dns.privateZones.createOrUpdate(group, zone, { location: "global", tags: { env: "test" } }, { ifMatch: made.etag });
   assert.deepEqual(tagged.tags, { env: "test" });
   assert.notEqual(tagged.etag, made.etag);
 
@@ -113,9 +114,9 @@ async function accepted() {
 
   await approve();
 
-  await network.privateEndpoints.beginDeleteAndWait(group, "to-tidb");
+  await network.privateEndpoints.delete(group, "to-tidb");
   await refused(network.privateEndpoints.get(group, "to-tidb"), 404, "ResourceNotFound");
-  await resources.resourceGroups.beginDeleteAndWait(group);
+  await resources.resourceGroups.delete(group);
   assert.equal((await resources.resourceGroups.checkExistence(group)).body, false);
 }
 
@@ -130,7 +131,7 @@ async function approve() {
   assert.ok(value.some((one) => one.groupId === "blob"));
 
   const { subnets } = await network.virtualNetworks.get(group, "vnet");
-  await network.privateEndpoints.beginCreateOrUpdateAndWait(group, "to-blob", {
+  await network.privateEndpoints.createOrUpdate(group, "to-blob", {
     location,
     subnet: { id: subnets[0].id },
     manualPrivateLinkServiceConnections: [{ name: "blob", privateLinkServiceId: made.id, groupIds: ["blob"] }],
@@ -146,7 +147,7 @@ async function approve() {
   }
   const endpoint = await network.privateEndpoints.get(group, "to-blob");
   assert.equal(endpoint.manualPrivateLinkServiceConnections[0].privateLinkServiceConnectionState.status, "Rejected");
-  await network.privateEndpoints.beginDeleteAndWait(group, "to-blob");
+  await network.privateEndpoints.delete(group, "to-blob");
   await storage.storageAccounts.delete(group, account);
   await refused(storage.storageAccounts.getProperties(group, account), 404, "ResourceNotFound");
 }
