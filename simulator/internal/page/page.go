@@ -13,7 +13,9 @@ import (
 	"sync"
 )
 
-//go:embed assets
+// assets omits the type declarations, which only the type checker reads.
+//
+//go:embed assets/*.html assets/*.js assets/*.svg assets/*.txt assets/scripts assets/styles
 var assets embed.FS
 
 // policy is the Content-Security-Policy: the page loads and calls nothing but this

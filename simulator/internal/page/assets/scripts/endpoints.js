@@ -67,7 +67,7 @@ export function Endpoints({ at }) {
     ${found.length ? html`<table class="rows ${longest > longName ? 'long' : ''}" style=${{ '--name': `${longest * letterWidth}px` }}><caption class="hidden">Endpoints by cluster</caption>
       <thead><tr><td><${SelectAll} at=${at}/></td>${['Name', 'State', 'Subnet', 'IP address', 'Host', 'Age'].map((h) => html`<th scope="col">${h}</th>`)}</tr></thead>
       ${clusters.map((c, i) => html`<${Cluster} key=${c.id} c=${c} chosen=${chosen} at=${at} first=${all.length <= manyRows || i === 0} again=${again}/>`)}</table>`
-      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof tones} */ (at.only)]}”</h2><p>You can filter by name, state, resource group, subnet, IP address or cluster.</p></div>`}</div>`;
+      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof typeof tones} */ (at.only)]}”</h2><p>You can filter by name, state, resource group, subnet, IP address or cluster.</p></div>`}</div>`;
 }
 
 /** @param {{c: {id: string, name: string, rows: Row[]}, chosen?: string, at: import('./routing.js').Address, first: boolean, again: () => void}} props */
