@@ -85,6 +85,7 @@ func TestStoppedRecreationKeepsItsStaticAddressFree(t *testing.T) {
 	w.wantDeleted("db")
 	b.sees("1 re-creation did not finish")
 	b.sees("Could not re-create app\nIt was left unchanged. " + atRisk)
+	b.sees("2 are broken.")
 	b.review("stopped")
 	b.click("New endpoint")
 	b.click("Continue")

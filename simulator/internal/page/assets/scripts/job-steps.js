@@ -13,7 +13,8 @@ import { addressAtRisk, find, hasStaticAddress, isStray, nameOf, obstacleOf, ren
  * seen is the endpoint's row when the user chose the action. registration is the path of the
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
  * sent reports whether the job has sent a request. isStatic reports whether the endpoint has a static IP address.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, seen: Seen, registration: string, registrations: string}} Job
+ * accepted reports whether the job only waits for TiDB Cloud to activate the endpoint.
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, accepted?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
@@ -203,7 +204,13 @@ const requestSteps = {
     await sendFor(job, 'PUT', path, body);
   },
   async Accept(job, now) {
-    if (registrationIn(job, now)?.state === 'DISCOVERED') await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+    const { state, message } = registrationIn(job, now) || {};
+    if (state === 'ACTIVE') return;
+    if (state === 'FAILED') throw new Refusal(`TiDB Cloud could not accept it. Reason: ${message || 'not reported'}`, 'tidbcloud', 400);
+    if (state === 'DISCOVERED' && !job.accepted) await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+    else if (state !== 'PENDING') throw new Refusal('It is no longer registered in TiDB Cloud.', 'tidbcloud', 400);
+    job.accepted = true;
+    return 'later'; // the activation can still fail
   },
 };
 

@@ -119,21 +119,21 @@ export function discardJobs(rows) {
   saveJobs(otherJobs(...rows));
 }
 
-/** hasDefinition reports whether a job is a re-creation that has read the endpoint's settings. @param {Job} job */
-const hasDefinition = (job) => job.action === 're-create' && Boolean(job.definition);
+/** needsDefinition reports whether a job is a re-creation that has read the endpoint's settings, and has requests left to send. @param {Job} job */
+const needsDefinition = (job) => job.action === 're-create' && Boolean(job.definition) && !job.accepted;
 
 /** failJob ends a job. If the old endpoint is gone and the new one is incomplete, the job only stops. @param {Job} job @param {unknown} e */
 function failJob(job, e) {
   const deleted = job.retried || !job.steps.includes('WaitForEndpoint'), complete = job.steps[0] === 'Accept';
   queue.failures.push(setbackOf(job, messageOf(e)));
-  saveJobs([...otherJobs(job), ...hasDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
+  saveJobs([...otherJobs(job), ...needsDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
 }
 
 /** stopJobs ends the running jobs, and returns their names. Re-creations keep their settings for a retry. @param {string} reason */
 function stopJobs(reason) {
   const running = runningJobs();
   for (const job of running) job.error = reason; // also stops a step that is in flight
-  saveJobs(jobs().filter(hasDefinition).map((job) => ({ ...job })));
+  saveJobs(jobs().filter(needsDefinition).map((job) => ({ ...job })));
   return namesOf(running.map((job) => ({ name: nameOf(job.id) })));
 }
 
@@ -225,7 +225,7 @@ async function stepJobs() {
   if (!now) return false;
   for (const job of ready) {
     if (!jobs().includes(job)) continue;
-    const before = job.steps.join(), what = `${job.action} ${nameOf(job.id)}`;
+    const before = JSON.stringify(job), what = `${job.action} ${nameOf(job.id)}`;
     try {
       await stepJob(job, now);
     } catch (e) {
@@ -240,7 +240,7 @@ async function stepJobs() {
       reportEnd();
       rerun = true; // other jobs may have waited for this one
     }
-    if (job.steps.join() !== before) saveJobs(jobs());
+    if (JSON.stringify(job) !== before) saveJobs(jobs());
   }
   return true;
 }
