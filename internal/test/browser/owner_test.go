@@ -22,6 +22,8 @@ func TestActionsOnOwnedEndpoints(t *testing.T) {
 			want := map[string]string{ownertag.Fleet: owner}
 			w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"pe","subnetId":%q,"state":"Discovered","tags":{%q:%q}}`, w.subnet, ownertag.Fleet, owner))
 			b := open(t, w.page("#/endpoints/pe"))
+			b.sees("Owner\n" + ownertag.Named(owner))
+			b.review("owner")
 			b.click("Verify and accept")
 			b.click("Accept endpoint")
 			b.settleUntil(w, isReady)
