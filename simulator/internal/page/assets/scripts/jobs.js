@@ -223,6 +223,7 @@ async function stepJobs() {
   /** @type {import('./store.js').Snapshot | null} */
   const now = await call('GET', 'snapshot').catch(() => null); // the store's may be older than the last request
   if (!now) return false;
+  if (store.replacing) return true; // the snapshot may be of the next state
   for (const job of ready) {
     if (!jobs().includes(job)) continue;
     const before = JSON.stringify(job), what = `${job.action} ${nameOf(job.id)}`;

@@ -41,7 +41,12 @@ const variables = async () => store.routes.includes('GET /_sim/environment') ? (
 /** replaceState sends a request that replaces the simulator state, and returns the names of the variables that it has changed. @param {() => Promise<unknown>} request */
 async function replaceState(request) {
   const before = await variables();
-  await request();
+  store.replacing = true;
+  await request().catch((e) => {
+    store.replacing = false;
+    changed();
+    throw e;
+  });
   const after = await variables(), differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
   return [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
 }

@@ -34,6 +34,7 @@ export const store = {
   live: false, // the event stream is open
   lost: 0, // when the stream was lost, as performance.now()
   lostAt: 0, // when the stream was lost, as Date.now()
+  replacing: false, // this tab has asked for another state, which the event stream has not reported yet
   wasReset: false, // a reset or a load replaced the previous state, not a restart of the server
   snapshot: /** @type {Snapshot | null} */ (null),
   verdicts: /** @type {Record<string, Judgment | undefined>} */ ({}), // by lower-case endpoint ID
@@ -134,6 +135,7 @@ export function listen() {
     if (store.message?.text === refusedWith) store.message = null;
     const another = last?.world !== store.status.world;
     if (another) {
+      store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
       if (store.message?.tone === 'bad') store.message = null; // it is about the previous state
       store.entries = [];
