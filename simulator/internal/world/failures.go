@@ -29,6 +29,9 @@ const maxPending = 1000
 // the order of its targets.
 func (s *State) PendingFailures() []PendingFailure {
 	all := []PendingFailure{}
+	if len(s.arm.Failing)+len(s.tidb.FailingAcceptances) == 0 {
+		return all // every write asks, and sorting nothing would still allocate
+	}
 	for _, key := range slices.Sorted(maps.Keys(s.arm.Failing)) {
 		for _, f := range s.arm.Failing[key] {
 			if f.Code == operationFailed {
