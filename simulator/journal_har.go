@@ -158,7 +158,7 @@ func harOf(e Entry) harEntry {
 	h.Timings.Wait = h.Time
 	body, size := x.ResponseBody, x.ResponseSize
 	if e.Fault == FaultKindTruncate {
-		size /= 2
+		size = truncatedSize(size)
 		body = body[:min(len(body), size)]
 	}
 	h.Response.Headers, h.Response.BodySize = x.ResponseHeader, size

@@ -37,7 +37,7 @@ func (s *Simulator) Do(r *http.Request) (*http.Response, error) {
 		return nil, ErrConnectionReset
 	case FaultKindTruncate:
 		resp := response(r, reply)
-		resp.Body = io.NopCloser(io.MultiReader(io.LimitReader(resp.Body, int64(len(reply.Body)/2)), cut{}))
+		resp.Body = io.NopCloser(io.MultiReader(io.LimitReader(resp.Body, int64(truncatedSize(len(reply.Body)))), cut{}))
 		return resp, nil
 	}
 	return response(r, reply), nil
