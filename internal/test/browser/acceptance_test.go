@@ -45,7 +45,7 @@ func TestCancelingDuringActivationLeavesNothingUnfinished(t *testing.T) {
 		b.eval(`new Promise(requestAnimationFrame)`, nil)
 	}
 	b.verdict("pe is being activated")
-	b.until(`JSON.parse(sessionStorage.getItem('privatelinksim-jobs')).list[0].accepted`)
+	b.until(firstJob + `.accepted`)
 	b.review("activation")
 	b.click("Cancel the remaining steps")
 	b.until(`!document.querySelector('.progress') && !` + warnsBeforeClosing)

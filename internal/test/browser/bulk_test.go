@@ -95,7 +95,10 @@ func TestBulkDeletionReportsItsEndAndEveryFailure(t *testing.T) {
 	b.click("Delete 4 endpoints")
 	b.until(`/62%\s*0 of 4 done, 2 failed/.test(document.querySelector('.progress').innerText)`) // two have taken one of four steps
 	b.review("progress")
-	b.settleUntil(w, `document.querySelector('.message').innerText.startsWith('Deleted 2 endpoints. 2 of 4 failed: old-a, old-b. First error: Azure returned an error: ')`)
+	b.settleUntil(w, `document.querySelector('.message').innerText.startsWith('Deleted')`)
+	locked := "'" + w.endpointID("old-a") + "'"
+	b.message("Deleted 2 endpoints. 2 of 4 failed: old-a, old-b. First error: Azure returned an error: The scope " + locked +
+		" cannot perform delete operation because following scope(s) are locked: " + locked + ". Please remove the lock and try again.")
 	b.click("Review")
 	b.sees("Could not delete old-a")
 	b.sees("Could not delete old-b")

@@ -20,6 +20,9 @@ func (w *world) addAppAndDB(appState, dbState simulator.EndpointState) {
 	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"app","subnetId":%q,"state":%q}`, w.subnet, appState))
 }
 
+// firstJob is the first job that the tab has saved.
+const firstJob = `JSON.parse(sessionStorage.getItem('privatelinksim-jobs')).list[0]`
+
 // isIdle is true if no job is running.
 const isIdle = `!document.querySelector('.progress progress')`
 
@@ -123,10 +126,12 @@ func TestStaticEndpointIsNotDeletedWhileADynamicOneIsMissing(t *testing.T) {
 	b := open(t, w.page("#/endpoints/app"))
 	b.click("Delete and re-create")
 	b.sees("Re-creating app")
+	b.until(firstJob + `.steps[0] === 'WaitForEndpoint'`) // otherwise db could go first
 	b.load(w.page("#/endpoints/db"))
 	b.click("Delete and re-create")
 	b.sees("Re-creating db")
 	w.wantDeleted("app")
-	b.settleUntil(w, `document.querySelector('.message').innerText.startsWith('Re-created app. 1 of 2 failed: db.')`)
+	b.settleUntil(w, `document.querySelector('.message').innerText.startsWith('Re-created')`)
+	b.message("Re-created app. 1 of 2 failed: db. Azure returned an error: Conflict (injected fault).")
 	b.quiet()
 }
