@@ -39,11 +39,12 @@ func (c *Call) checkTypeVersion() *Error {
 	return errNoProviderFound(location, c.Version, t.Path, known)
 }
 
-// describedVersion returns the api-version by which a body is checked. A version that was newer than
-// the description when the request was saved stays newer, so its undescribed fields are accepted again.
+// describedVersion returns the api-version by which a body is checked. A version that is newer than the
+// description can have unknown fields. A replayed request must get the check that it got when it was saved.
 func (c *Call) describedVersion() string {
-	if c.Version > "2026-01-01" && !c.State.Has(kernel.DescribedToMay2026) {
-		return "9999-12-31"
+	const earlierDescription, newerThanAnyDescription = "2026-01-01", "9999-12-31"
+	if c.Version > earlierDescription && !c.State.Has(kernel.DescribedToMay2026) {
+		return newerThanAnyDescription
 	}
 	return c.Version
 }
