@@ -22,6 +22,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
@@ -485,6 +486,7 @@ func TestSimulatedBy(t *testing.T) {
 	if err := sim.Journal().WriteHAR(&kept); err != nil {
 		t.Fatal(err)
 	}
+	hartest.Check(t, kept.String())
 	if err := sim.Save(&kept); err != nil {
 		t.Fatal(err)
 	}

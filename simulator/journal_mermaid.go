@@ -54,8 +54,8 @@ func mermaidResponse(e Entry, caller string) string {
 	if e.undelivered() != "" {
 		line = fmt.Sprintf("Note over %s,%s: %s", caller, e.Cloud, e.undeliveredText())
 	}
-	if e.Fault != "" {
-		line += " (" + string(e.Fault) + ")"
+	if names := e.faultNames(); len(names) > 0 {
+		line += " (" + strings.Join(names, ", ") + ")"
 	}
 	return line
 }

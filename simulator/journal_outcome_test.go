@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 // askControlAPI sends a request to the control API in process, as a loopback caller.
@@ -67,6 +68,9 @@ func TestJournalRecordsWhetherTheClientGaveUp(t *testing.T) {
 				}
 				for _, format := range []string{"text", "mermaid", "har"} {
 					export := askControlAPI(t.Context(), sim, http.MethodGet, "journal?format="+format, "").Body.String()
+					if format == "har" {
+						hartest.Check(t, export)
+					}
 					if got := strings.Contains(export, "client gave up"); got != test.gaveUp {
 						t.Errorf("the %s export reports that the client gave up: %t, want %t", format, got, test.gaveUp)
 					}
@@ -160,6 +164,9 @@ func TestExportSelectsEntriesByNumber(t *testing.T) {
 			if strings.Contains(response.Body.String(), fmt.Sprint("/v1beta1/clusters/", i)) {
 				got += fmt.Sprint(i)
 			}
+		}
+		if strings.HasPrefix(query, "format=har") {
+			hartest.Check(t, response.Body.String())
 		}
 		if response.Code == http.StatusBadRequest {
 			got = rejected

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 func TestJournalIsBounded(t *testing.T) {
@@ -154,6 +155,7 @@ func TestJournalFormats(t *testing.T) {
 	if err := sim.Journal().WriteHAR(&archive); err != nil {
 		t.Fatal(err)
 	}
+	hartest.Check(t, archive.String())
 	var har struct {
 		Log struct {
 			Version string
@@ -225,6 +227,7 @@ func TestJournalSaysWhatItForgot(t *testing.T) {
 			}
 			forms[name] = b.String()
 		}
+		hartest.Check(t, forms["HAR"])
 		for name, text := range forms {
 			says := strings.Contains(text, "20 earlier entries were dropped") || strings.Contains(text, `"Forgotten":20`)
 			if says != want {
@@ -334,6 +337,7 @@ func TestEntriesKnowCallerAndCause(t *testing.T) {
 	if err := journal.WriteHAR(&archive); err != nil {
 		t.Fatal(err)
 	}
+	hartest.Check(t, archive.String())
 	for text, wants := range map[string][]string{
 		journal.String(): {"-> 201, by Terraform\n", "Updating -> Succeeded\n", " RejectConnection {", ", by page\n", "Rejected -> Disconnected, caused by DisconnectConnection by back door\n"},
 		diagram.String(): {"participant client as Terraform\n", "participant client2 as page\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, caused by DisconnectConnection by back door\n"},
@@ -386,7 +390,7 @@ func TestHistoryOutlivesSaving(t *testing.T) {
 		}
 	}
 	older := strings.NewReplacer(`"Caller":"Terraform",`, "", `"Caller":"page",`, "").Replace(saved.String())
-	if text := load(older, keep).String(); !strings.Contains(text, "-> 201, by unknown caller\n") {
+	if text := load(older, keep).String(); !strings.Contains(text, "-> 201 [rebuilt, delivery unknown], by unknown caller\n") {
 		t.Errorf("the journal of an older world does not say that callers are unknown:\n%s", text)
 	}
 	if journal := load(saved.String(), &simulator.Options{JournalLimit: 2, KeepHistory: true}); len(journal) != 2 || journal[1].To != "Rejected" || journal[0].Forgotten == 0 {

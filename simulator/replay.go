@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -26,7 +27,6 @@ func (s *Simulator) restore(step savedStep) error {
 	}
 	step.Status, step.IDs = reply.Status, s.state.IDPosition()
 	s.recorder.add(step)
-	s.journal.replayed = s.journal.total()
 	return nil
 }
 
@@ -96,10 +96,16 @@ func (s *Simulator) playBackRequest(step savedStep) kernel.Reply {
 	if step.Results != nil || step.trace != nil {
 		s.request.Template = &kernel.TemplateReplay{Results: step.Results, Trace: step.trace, Original: step.original}
 	}
+	pending := s.failuresBefore(&s.request)
 	reply, due, done := s.state.Step(step.At, &s.request)
 	if s.journal.limit > 0 {
 		reply.ValidateOnly = s.state.ValidatesOnly(&s.request)
-		s.journal.record(step.At, &s.request, nil, &reply, due, done, nil, 0)
+		reply.FailureID = cmp.Or(reply.FailureID, s.usedFailure(pending))
+		header := http.Header{}
+		if q.ContentType != "" {
+			header.Set("Content-Type", q.ContentType)
+		}
+		s.journal.record(step.At, &s.request, header, &reply, due, done, nil, 0)
 	}
 	return reply
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 // Each template copies a public value into a tag, and a secret into a property that Azure's error quotes.
@@ -38,10 +40,9 @@ func TestSecretsOfUserDefinedTypesStayOutOfStatesAndJournals(t *testing.T) {
 			if !strings.Contains(operations, "InvalidAddressPrefix") {
 				t.Errorf("the operations lack the error: %s", operations)
 			}
-			var journal strings.Builder
-			succeed(t, d.sim.Journal().WriteHAR(&journal))
+			journal := hartest.Export(t, d.sim.Journal())
 			state := saved(t, d.sim)
-			for what, text := range map[string]string{"operations": operations, "journal": journal.String(), "state file": state} {
+			for what, text := range map[string]string{"operations": operations, "journal": journal, "state file": state} {
 				if strings.Contains(text, secret) {
 					t.Errorf("the secret is in the %s", what)
 				}

@@ -28,6 +28,15 @@ func (cl *cluster) Answers() bool {
 	return true
 }
 
+// namesPausedCluster reports whether the path belongs to a cluster whose nodes are not running.
+func (c *call) namesPausedCluster() bool {
+	if len(c.segments) < 2 {
+		return false
+	}
+	cl, err := c.clusterOf()
+	return err == nil && !cl.Answers()
+}
+
 // changeableCluster finds the cluster that the path names, and returns an error if the key
 // may not change it or if it is in another state.
 func (c *call) changeableCluster(state ClusterState) (*cluster, *apiError) {

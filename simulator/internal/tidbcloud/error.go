@@ -26,7 +26,11 @@ const (
 	codeRateLimited = 49900007 // documented
 )
 
-const rpcInternal = 13
+// Values of google.rpc.Code.
+const (
+	rpcFailedPrecondition = 9
+	rpcInternal           = 13
+)
 
 type statusWire struct {
 	Code    int          `json:"code"`
@@ -45,6 +49,9 @@ type detailWire struct {
 func (c *call) fail(err *apiError) kernel.Reply {
 	reply := c.send(err.status, nil)
 	reply.Body = c.s.encodeError(err, reply.Header.Get("X-Debug-Trace-Id"))
+	if err.topLevel == rpcFailedPrecondition && c.namesPausedCluster() {
+		reply.FailureID = "clusterPaused"
+	}
 	return reply
 }
 
@@ -91,7 +98,9 @@ func forbidden(project string) *apiError {
 	return &apiError{403, codeForbidden, codeForbidden, "you do not have permission to access this project, project_id: " + project}
 }
 
-func invalidArgument(message string) *apiError    { return &apiError{400, 3, codeInvalid, message} }
-func notFound(message string) *apiError           { return &apiError{404, 5, codeNotFound, message} }
-func alreadyExists(message string) *apiError      { return &apiError{409, 6, 0, message} }
-func failedPrecondition(message string) *apiError { return &apiError{400, 9, 0, message} }
+func invalidArgument(message string) *apiError { return &apiError{400, 3, codeInvalid, message} }
+func notFound(message string) *apiError        { return &apiError{404, 5, codeNotFound, message} }
+func alreadyExists(message string) *apiError   { return &apiError{409, 6, 0, message} }
+func failedPrecondition(message string) *apiError {
+	return &apiError{400, rpcFailedPrecondition, 0, message}
+}
