@@ -134,7 +134,7 @@ func TestExportFollowsTheFilter(t *testing.T) {
 		}
 	}
 
-	b.click("Connect a client")
+	b.click("New endpoint")
 	b.until(names + `.length === 2`) // the timeline's filter stays in its view
 
 	for range 500 {

@@ -56,7 +56,7 @@ func TestEveryFault(t *testing.T) {
 		"Take TiDB Cloud down": "TiDB Cloud is down", "Slow down Azure": "Azure is slow", "Throttle Azure": "Azure is throttled",
 		"Return stale data": "Reads are stale", "Fill all virtual networks": "All virtual networks are full",
 		"Drop the response": "Drop the response", "Reset the connection": "Reset the connection", "Truncate the response": "Truncate the response",
-		"Return a proxy error page": "Return a proxy error page", "Delay by 1 minute": "Delay the response", "Expire the credentials": "Expire the credentials",
+		"Return a proxy error page": "Return a proxy error page", "Delay by 90 seconds": "Delay the response", "Expire the credentials": "Expire the credentials",
 		"Fail the next acceptance": "The next acceptance will fail", "Fail the next operation": "The next operation will fail",
 	} {
 		b.click(card)

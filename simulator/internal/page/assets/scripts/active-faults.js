@@ -11,7 +11,7 @@ import { clusterName, many, nameOf } from './rows.js';
 /**
  * Active is a fault that is in effect. id is the simulator's fault ID or the name of a setting.
  * name is the title, and what describes the effect.
- * @typedef {{id: string, name: string, what: string, cloud: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: import('./store.js').Fault}} Active
+ * @typedef {{id: string, name: string, what: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: import('./store.js').Fault}} Active
  */
 
 /** actives returns the active faults, timed faults first. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
@@ -19,10 +19,10 @@ export function actives({ faults, failures, settings } = store.faults) {
   /** @type {Active[]} */
   const list = faults.filter((f) => !f.over && !(f.until && Date.parse(f.until) <= now())).map((f) => {
     const name = faultName(f), what = outageOf(f)?.effect || `Applies to ${faultScope(f)}`;
-    return { id: f.id, name, what, cloud: f.cloud || '', since: Date.parse(f.since || ''), until: Date.parse(f.until || '') || 0, fired: f.fired, fault: f, end: () => call('DELETE', 'faults/' + encodeURIComponent(f.id)) };
+    return { id: f.id, name, what, since: Date.parse(f.since || ''), until: Date.parse(f.until || '') || 0, fired: f.fired, fault: f, end: () => call('DELETE', 'faults/' + encodeURIComponent(f.id)) };
   });
   /** @type {(id: string, name: string, what: string, end: () => Promise<unknown>, until?: string) => void} */
-  const add = (id, name, what, end, until) => { list.push({ id, name, what, cloud: '', since: 0, until: Date.parse(until || '') || 0, fired: 0, end }); };
+  const add = (id, name, what, end, until) => { list.push({ id, name, what, since: 0, until: Date.parse(until || '') || 0, fired: 0, end }); };
   if (settings?.readLag) add('readLag', settingNames.readLag, 'Reads lag behind writes', () => command('SetReadLag'), settings.readLag.until);
   if (settings?.endpointLimit) {
     const { full, most = 0, until } = settings.endpointLimit;

@@ -75,8 +75,8 @@ export function faultOf(e) {
 }
 let injectedIn = /** @type {import('./store.js').Entry[]} */ ([]), injected = /** @type {Map<string | undefined, Fault>} */ (new Map());
 
-/** settingNames are the titles of the faults that are settings, by ID. @type {Record<string, string>} */
-export const settingNames = { readLag: 'Reads are stale', endpointLimit: 'Virtual network is full' };
+/** settingNames are the titles of the faults that are settings or states, by ID. @type {Record<string, string>} */
+export const settingNames = { readLag: 'Reads are stale', endpointLimit: 'Virtual network is full', clusterPaused: 'The cluster is paused' };
 
 /** faultsMet returns the faults that a request met. @param {import('./store.js').Entry} e @returns {{id: string, name: string}[]} */
 export function faultsMet(e) {

@@ -5,6 +5,9 @@ import { kinds } from './commands.js';
 import { Do, Input, pressOnEnter, Select } from './components.js';
 import { persons, say } from './store.js';
 
+/** longDelay exceeds the client's timeout of one minute, so that the two do not race. It is in real milliseconds. */
+export const longDelay = 90000;
+
 const methods = ['', 'GET', 'PUT', 'POST', 'PATCH', 'DELETE'];
 
 /** numberProblem returns a hint unless a text is a whole number in a range. @param {string} text @param {number} least @param {number} [largest] */
@@ -25,7 +28,7 @@ export function CustomFault() {
   const add = async () => {
     try {
       await call('POST', 'faults', { kind: f.kind, method: f.method, path: f.path.trim(), skip: Number(f.skip), times: Number(f.times), mayMiss: true,
-        ...(refuses && { status: Number(f.status) }), ...(f.kind === 'delay-reply' && { delay: `${persons(60000)}ms` }) });
+        ...(refuses && { status: Number(f.status) }), ...(f.kind === 'delay-reply' && { delay: `${persons(longDelay)}ms` }) });
       say('Added the fault');
     } catch (e) {
       if (!(e instanceof Refusal) || e.status !== 400) throw e;
@@ -41,5 +44,5 @@ export function CustomFault() {
     <${Input} label="Requests to skip" type="number" min="0" value=${f.skip} set=${change('skip')} hint=${wrong.skip}/>
     <${Input} label="Requests to fail" type="number" min="1" value=${f.times} set=${change('times')} hint=${wrong.times}/></div>
     <${Do} does=${add} why=${Object.values(wrong).some(Boolean) && 'Correct the marked fields.'}
-      note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}` : ''}.`}>Add fault<//></section>`;
+      note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}` : ''}.${f.kind === 'delay-reply' ? ` The delay is ${longDelay / 1000} seconds.` : ''}`}>Add fault<//></section>`;
 }

@@ -28,8 +28,10 @@ async function copyDiagram(path) {
 /** @param {{at: import('./routing.js').Address}} props */
 export function Export({ at }) {
   const shown = shownDeeds(at), entries = rangesOf(shown.flatMap((d) => [d.number, ...d.effects.filter((f) => !f.minor).map((f) => f.number)]));
+  const requests = shown.filter((d) => d.action).length;
   const path = (/** @type {string} */ format) => `journal?format=${format}&entries=${entries}`;
-  return html`<section><h3>Export</h3><p class="cause">An export contains the ${many(shown.length, 'entry', 'entries')} that the timeline shows.</p><div class="group-buttons">
+  return html`<section><h3>Export</h3><p class="cause">An export contains the ${many(shown.length, 'entry', 'entries')} that the timeline shows.
+    ${requests < shown.length && ` A HAR file has only the ${many(requests, 'request')} among them.`}</p><div class="group-buttons">
     <a class="button small" href=${'/_sim/' + path('har')} download="privatelinksim.har">HAR file</a>
     <a class="button small" href=${'/_sim/' + path('text')} download="privatelinksim.txt">Text</a>
     <${Do} repeatable kind="small" does=${() => copyDiagram(path('mermaid'))}>Mermaid diagram<//></div></section>`;

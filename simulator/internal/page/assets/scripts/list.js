@@ -1,6 +1,6 @@
 // Shared list behavior: the filter bar, stable row order and keyboard navigation.
 import { html, useRef } from '../preact-htm.js';
-import { go, link, read } from './routing.js';
+import { go, link, read, within } from './routing.js';
 import { phone } from './components.js';
 import { leaveField } from './focus.js';
 import { changed, store } from './store.js';
@@ -8,7 +8,7 @@ import { changed, store } from './store.js';
 /** @typedef {import('./routing.js').Address} Address */
 
 /** refilter returns the current URL fragment with a different filter. @param {Address} at @param {{only?: string, text?: string}} filter */
-const refilter = (at, filter) => link(at.panel, at.parts, { only: at.only, text: at.text, ...filter });
+const refilter = (at, filter) => link(at.panel, at.parts, { ...at, ...filter });
 
 /**
  * Bar shows a list's categories with their counts, and the filter field.
@@ -67,12 +67,13 @@ export function onKey(event) {
       return;
     }
     if (target === filter) leaveField(target);
-    if (at.text || at.only) {
+    const open = at.panel !== at.view || at.parts.length > 0;
+    if ((at.text || at.only) && (target === filter || !open)) {
       if (filter) filter.value = '';
       go(refilter(at, { text: '', only: '' }), true);
-    } else if (location.hash !== link(at.view)) {
+    } else if (open) {
       if (target.closest('.panel')) /** @type {HTMLElement | null} */ (document.querySelector('.rows .name a[aria-current]'))?.focus();
-      go(link(at.view));
+      go(within());
     } else {
       store.picked.clear();
       changed();

@@ -189,7 +189,7 @@ export function clusterName(id = '') {
     named = store.snapshot;
     clusterNames = new Map(named?.clusters.map((c) => [c.id, c.displayName]));
   }
-  return clusterNames.get(id) || 'a deleted cluster';
+  return clusterNames.get(id) || (id ? `cluster ${id}` : 'a cluster');
 }
 let named = /** @type {import('./store.js').Snapshot | null} */ (null), clusterNames = /** @type {Map<string, string>} */ (new Map());
 

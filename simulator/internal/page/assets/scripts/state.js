@@ -1,5 +1,5 @@
 // Saving, loading and resetting the simulator state.
-import { html } from '../preact-htm.js';
+import { html, useState } from '../preact-htm.js';
 import { actives } from './active-faults.js';
 import { ask, call, messageOf, Refusal } from './api.js';
 import { Do, Head } from './components.js';
@@ -10,10 +10,9 @@ import { endpoints, many } from './rows.js';
 import { changed, say, store, useStore } from './store.js';
 
 /**
- * loaded is what the last load did. faults are the names of those that the file has kept active.
- * @type {{name: string, faults: string[], variables: string[], resumed: boolean} | null}
+ * Report is what a load did. faults are the names of those that the file has kept active.
+ * @typedef {{name: string, faults: string[], variables: string[], resumed: boolean}} Report
  */
-let loaded = null;
 
 /** save downloads the simulator state as a file. */
 export async function save() {
@@ -30,7 +29,6 @@ export async function save() {
 export function chooseFile(input) {
   store.file = input.files?.[0] || null;
   input.value = '';
-  loaded = null;
   changed();
   if (store.file) go(within('load'));
 }
@@ -51,14 +49,14 @@ async function replaceState(request) {
   return [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
 }
 
-/** load replaces the simulator state with a file. @param {File} file */
-async function load(file) {
+/** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
+async function load(file, show) {
   const wasPaused = store.status?.clock.paused;
   const changedVariables = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
     throw new Error(`Could not load ${file.name}. ${messageOf(e)}`);
   });
   const [faults, clock] = await Promise.all([call('GET', 'faults'), call('GET', 'clock')]);
-  loaded = { name: file.name, faults: actives(faults).map((a) => a.name), variables: changedVariables, resumed: Boolean(wasPaused && !clock.paused) };
+  show({ name: file.name, faults: actives(faults).map((a) => a.name), variables: changedVariables, resumed: Boolean(wasPaused && !clock.paused) });
   store.file = null;
   changed();
 }
@@ -77,7 +75,7 @@ const replaced = () => `${many(endpoints().length, 'endpoint')}, the timeline an
 
 const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`;
 
-/** Loaded reports what a load did. @param {NonNullable<typeof loaded>} result */
+/** Loaded reports what a load did. @param {Report} result */
 function Loaded({ name, faults, variables: names, resumed }) {
   const effects = [
     ['Variables', names.length ? `These have changed, so copy the variables again: ${names.join(', ')}.` : 'The variables are unchanged.'],
@@ -92,15 +90,16 @@ function Loaded({ name, faults, variables: names, resumed }) {
 
 /** Load asks for confirmation before it replaces the simulator state, and then reports the result. */
 export function Load() {
-  const { file } = useStore(), head = html`<${Head} back=${within('endpoints')}>Load<//>`;
-  if (loaded) return html`${head}<div role="status"><${Loaded} ...${loaded}/></div>`;
+  const { file } = useStore(), head = html`<${Head} back=${within()}>Load<//>`;
+  const [loaded, show] = useState(/** @type {Report | null} */ (null)); // it is outdated once the user has left the panel
+  if (loaded && !file) return html`${head}<div role="status"><${Loaded} ...${loaded}/></div>`;
   if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
   return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
     <p class="cause">This replaces ${replaced()} The IDs in your environment variables can change.</p>
-    <${Do} key=${file.name} kind="main danger" does=${() => load(file)} more=${saveFirst()}>Replace state<//>`;
+    <${Do} key=${file.name} kind="main danger" does=${() => load(file, show)} more=${saveFirst()}>Replace state<//>`;
 }
 
 /** Reset asks for confirmation before it resets the simulator. */
-export const Reset = () => html`<${Head} back=${within('endpoints')}>Reset<//><h2 class="verdict">Reset the simulator?</h2>
+export const Reset = () => html`<${Head} back=${within()}>Reset<//><h2 class="verdict">Reset the simulator?</h2>
   <p class="cause">This deletes ${replaced()}</p>
   <${Do} kind="main danger" does=${reset} more=${saveFirst()}>Reset simulator<//>`;

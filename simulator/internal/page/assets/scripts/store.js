@@ -4,7 +4,7 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
- * @typedef {{world: number, version: number, entries: number, replayed?: number, clock: Clock, pace: number}} Status
+ * @typedef {{world: number, version: number, entries: number, clock: Clock, pace: number}} Status
  * @typedef {{id: string, serviceId: string, serviceState: string, serviceDnsName: string}} NodeGroup
  * @typedef {{id: string, displayName: string, regionId: string, state: string, nodeGroups: NodeGroup[]}} Cluster
  * @typedef {{id: string, location: string, provisioningState: string, privateIpAddress: string, target: string, connectionStatus: string, subnetId: string}} PrivateEndpoint
@@ -12,7 +12,7 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
  * @typedef {{subnetIds: string[], privateEndpoints: PrivateEndpoint[], privateLinkServices: {id: string, alias: string}[], clusters: Cluster[], connections: Connection[]}} Snapshot
  * @typedef {{Number: number, Time: string, Cloud: string, Method: string, Path: string, Query: string, Status: number, Fault: string, Behind: number,
  *   Resource: string, From: string, To: string, Caller?: string, Command?: string, Arguments?: string, Cause?: number, FaultID?: string, FailureID?: string,
- *   ValidateOnly?: boolean, Waiting?: boolean, GaveUp?: boolean}} Entry
+ *   ValidateOnly?: boolean, Waiting?: boolean, GaveUp?: boolean, Replayed?: boolean}} Entry
  * @typedef {{id: string, kind: string, method?: string, operation?: string, path?: string, status?: number, code?: string, cloud?: string, delay?: string, retryAfter?: string, times: number, skip?: number,
  *   later?: boolean, met: number, fired: number, callers?: string[], since?: string, until?: string, over?: boolean}} Fault
  * @typedef {{id: string, command: string, target: string, message: string}} Failure

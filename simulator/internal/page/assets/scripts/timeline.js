@@ -1,7 +1,7 @@
 // The timeline of requests and commands, each with its effects nested below it.
 import { html, useRef, useState } from '../preact-htm.js';
 import { link, within } from './routing.js';
-import { brokenStates, deeds, failed, folded, isReplayed, shownDeeds } from './entries.js';
+import { brokenStates, deeds, failed, folded, shownDeeds } from './entries.js';
 import { Bar, useLatest } from './list.js';
 import { Icon } from './components.js';
 import { store, useStore } from './store.js';
@@ -23,7 +23,7 @@ export function Timeline({ at }) {
   /** @type {[string, import('./entries.js').Deed[]][]} */
   const days = [];
   for (const d of found.slice(0, n)) {
-    const day = dayName(d.at) + (isReplayed(d.number) ? ', rebuilt from a state file' : '');
+    const day = dayName(d.at) + (d.replayed ? ', rebuilt from a state file' : '');
     if (days.at(-1)?.[0] !== day) days.push([day, []]);
     days.at(-1)?.[1].push(d);
   }
