@@ -21,8 +21,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
 
@@ -486,7 +486,7 @@ func TestSimulatedBy(t *testing.T) {
 	if err := sim.Journal().WriteHAR(&kept); err != nil {
 		t.Fatal(err)
 	}
-	hartest.Check(t, kept.String())
+	testhar.Check(t, kept.String())
 	if err := sim.Save(&kept); err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 // exporting is a simulator with a cluster and a network, for requests about one endpoint.
@@ -62,7 +62,7 @@ func (w *exporting) exports() map[string]string {
 	journal := w.sim.Journal()
 	var diagram strings.Builder
 	succeed(w.t, journal.WriteMermaid(&diagram))
-	return map[string]string{"text": journal.String(), "mermaid": diagram.String(), "har": hartest.Export(w.t, journal)}
+	return map[string]string{"text": journal.String(), "mermaid": diagram.String(), "har": testhar.Export(w.t, journal)}
 }
 
 func TestExportsOfRebuiltEntriesClaimNoResponse(t *testing.T) {
@@ -158,11 +158,11 @@ func TestArchiveIsValidForEveryOutcome(t *testing.T) {
 	w.sim.ClearFaults()
 	exchange(t, w.sim, http.MethodGet, `https://management.azure.com/subscriptions/a b?$filter=name eq "é[%]"&x=%2F`, "", nil)
 	const want = `"url": "https://management.azure.com/subscriptions/a%20b?$filter=name%20eq%20%22%C3%A9%5B%25%5D%22&x=%2F"`
-	if text := hartest.Export(t, w.sim.Journal()); !strings.Contains(text, want) {
+	if text := testhar.Export(t, w.sim.Journal()); !strings.Contains(text, want) {
 		t.Errorf("%s is missing in\n%s", want, text)
 	}
 	w.reload()
-	hartest.Export(t, w.sim.Journal())
+	testhar.Export(t, w.sim.Journal())
 }
 
 func TestRemovingAFaultEndsItsDelays(t *testing.T) {

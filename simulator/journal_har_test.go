@@ -16,9 +16,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/redact"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/simtest"
 )
@@ -54,7 +54,7 @@ func archiveOf(t *testing.T, sim *simulator.Simulator) (a archive, text string) 
 	if err := sim.Journal().WriteHAR(&b); err != nil {
 		t.Fatal(err)
 	}
-	hartest.Check(t, b.String())
+	testhar.Check(t, b.String())
 	if err := json.Unmarshal(b.Bytes(), &a); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestArchiveIsOneDocument(t *testing.T) {
 		if err := sim.Journal().WriteHAR(&text); err != nil {
 			t.Fatal(err)
 		}
-		hartest.Check(t, text.String())
+		testhar.Check(t, text.String())
 		if err := json.Compact(&compact, text.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, text.String())
 		}
@@ -257,7 +257,7 @@ func TestSecretsInQueries(t *testing.T) {
 	if err := sim.Journal().WriteHAR(&archive); err != nil {
 		t.Fatal(err)
 	}
-	hartest.Check(t, archive.String())
+	testhar.Check(t, archive.String())
 	if err := sim.Save(&world); err != nil {
 		t.Fatal(err)
 	}
@@ -319,7 +319,7 @@ func (p *planter) kept() map[string]string {
 	if err := journal.WriteHAR(&archive); err != nil {
 		p.Fatal(err)
 	}
-	hartest.Check(p.T, archive.String())
+	testhar.Check(p.T, archive.String())
 	for i := range journal {
 		_, entry := p.call("GET", fmt.Sprintf("journal/%d", i+1), "")
 		exchanges.WriteString(entry)

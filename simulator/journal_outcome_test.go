@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 // askControlAPI sends a request to the control API in process, as a loopback caller.
@@ -69,7 +69,7 @@ func TestJournalRecordsWhetherTheClientGaveUp(t *testing.T) {
 				for _, format := range []string{"text", "mermaid", "har"} {
 					export := askControlAPI(t.Context(), sim, http.MethodGet, "journal?format="+format, "").Body.String()
 					if format == "har" {
-						hartest.Check(t, export)
+						testhar.Check(t, export)
 					}
 					if got := strings.Contains(export, "client gave up"); got != test.gaveUp {
 						t.Errorf("the %s export reports that the client gave up: %t, want %t", format, got, test.gaveUp)
@@ -166,7 +166,7 @@ func TestExportSelectsEntriesByNumber(t *testing.T) {
 			}
 		}
 		if strings.HasPrefix(query, "format=har") {
-			hartest.Check(t, response.Body.String())
+			testhar.Check(t, response.Body.String())
 		}
 		if response.Code == http.StatusBadRequest {
 			got = rejected

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
 )
 
 func TestJournalIsBounded(t *testing.T) {
@@ -155,7 +155,7 @@ func TestJournalFormats(t *testing.T) {
 	if err := sim.Journal().WriteHAR(&archive); err != nil {
 		t.Fatal(err)
 	}
-	hartest.Check(t, archive.String())
+	testhar.Check(t, archive.String())
 	var har struct {
 		Log struct {
 			Version string
@@ -227,7 +227,7 @@ func TestJournalSaysWhatItForgot(t *testing.T) {
 			}
 			forms[name] = b.String()
 		}
-		hartest.Check(t, forms["HAR"])
+		testhar.Check(t, forms["HAR"])
 		for name, text := range forms {
 			says := strings.Contains(text, "20 earlier entries were dropped") || strings.Contains(text, `"Forgotten":20`)
 			if says != want {
@@ -337,7 +337,7 @@ func TestEntriesKnowCallerAndCause(t *testing.T) {
 	if err := journal.WriteHAR(&archive); err != nil {
 		t.Fatal(err)
 	}
-	hartest.Check(t, archive.String())
+	testhar.Check(t, archive.String())
 	for text, wants := range map[string][]string{
 		journal.String(): {"-> 201, by Terraform\n", "Updating -> Succeeded\n", " RejectConnection {", ", by page\n", "Rejected -> Disconnected, caused by DisconnectConnection by back door\n"},
 		diagram.String(): {"participant client as Terraform\n", "participant client2 as page\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, caused by DisconnectConnection by back door\n"},

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 )
 
 // Each template copies a public value into a tag, and a secret into a property that Azure's error quotes.
@@ -40,7 +40,7 @@ func TestSecretsOfUserDefinedTypesStayOutOfStatesAndJournals(t *testing.T) {
 			if !strings.Contains(operations, "InvalidAddressPrefix") {
 				t.Errorf("the operations lack the error: %s", operations)
 			}
-			journal := hartest.Export(t, d.sim.Journal())
+			journal := testhar.Export(t, d.sim.Journal())
 			state := saved(t, d.sim)
 			for what, text := range map[string]string{"operations": operations, "journal": journal, "state file": state} {
 				if strings.Contains(text, secret) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -128,6 +129,7 @@ func TestExportFollowsTheFilter(t *testing.T) {
 	b.until(copied)
 	var exports []string
 	b.eval(`Promise.all([`+copied+`, ...[...document.querySelectorAll('a[download]')].map(a => fetch(a.href).then(r => r.text()))])`, &exports)
+	testhar.Check(t, exports[1])
 	for _, export := range exports {
 		if !strings.Contains(export, "privateEndpoints/orders") || strings.Contains(export, "billing") {
 			t.Errorf("want only the entries of orders in\n%s", export)

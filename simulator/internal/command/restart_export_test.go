@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tidb-azure/tidbprivatelink/simulator/internal/hartest"
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testhar"
 )
 
 func TestArchiveIsValidAfterARestartAndALoad(t *testing.T) {
@@ -26,7 +26,7 @@ func TestArchiveIsValidAfterARestartAndALoad(t *testing.T) {
 				call(t, client, "PUT", base+"state", state)
 			}
 			_, archive := call(t, client, "GET", base+"journal?format=har", "")
-			hartest.Check(t, archive)
+			testhar.Check(t, archive)
 			if got := strings.Count(archive, "delivery unknown"); got != start.wantRebuilt {
 				t.Errorf("%d entries are marked as rebuilt, want %d:\n%s", got, start.wantRebuilt, archive)
 			}

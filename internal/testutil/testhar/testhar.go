@@ -1,5 +1,5 @@
-// Package hartest checks an export against the HTTP Archive format.
-package hartest
+// Package testhar checks an export against the HTTP Archive format.
+package testhar
 
 import (
 	"encoding/json"
