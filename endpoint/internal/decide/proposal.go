@@ -75,17 +75,17 @@ func (p proposal) awaitsHost() bool {
 	return p.goal.needsHost() && !p.goal.Plans() && !periodic
 }
 
-// adopts reports whether CreateEndpoint would return the endpoint, and has time to confirm that.
-func (p proposal) adopts() bool { return p.goal.confirmsAdoption() && p.action == model.ActionNone }
+// reuses reports whether CreateEndpoint would return the endpoint, and has time to confirm that.
+func (p proposal) reuses() bool { return p.goal.confirmsReuse() && p.action == model.ActionNone }
 
 // awaitsAddress reports whether CreateEndpoint has reached its goal except for the IP address.
 func (p proposal) awaitsAddress() bool {
-	return p.adopts() && p.Endpoint.PrivateIPAddress == "" && !p.AddressDenied
+	return p.reuses() && p.Endpoint.PrivateIPAddress == "" && !p.AddressDenied
 }
 
-// adoptsBroken reports whether CreateEndpoint would return a broken endpoint that it has not created.
-func (p proposal) adoptsBroken() bool {
-	return p.adopts() && !p.Begun.Create && p.Defect() != model.DefectNone
+// reusesBroken reports whether CreateEndpoint would return a broken endpoint that it has not created.
+func (p proposal) reusesBroken() bool {
+	return p.reuses() && !p.Begun.Create && p.Defect() != model.DefectNone
 }
 
 // deletedEverything reports whether the run has sent every deletion of its goal, and doubts none of them.

@@ -16,6 +16,18 @@ func UnknownSubscription(err error) bool {
 // NoRole reports whether Azure denied a request because no role of the credential allows it.
 func NoRole(err error) bool { return failure.CloudCode(err) == "AuthorizationFailed" }
 
+// OrWithoutAzure returns the error of a read that a client without Azure would skip. If the credential has no access
+// to the endpoint, the remedy offers that client, because an approver needs no role in the requester's subscription.
+func OrWithoutAzure(err error) error {
+	if !NoRole(err) && !UnknownSubscription(err) {
+		return err
+	}
+	return Edited(err, func(e *failure.Error) {
+		failure.Advise(e, failure.AdviceOf(e.Remedy, e.Advice)+
+			"[. To list, accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]")
+	})
+}
+
 // KeyDenied reports whether TiDB Cloud denied a request with its code for a project that the API key may not
 // change (documented). No source shows what another 403 means.
 func KeyDenied(err error) bool {

@@ -105,3 +105,37 @@ func (f *taggedFleet) settle(t *testing.T) (m endpoint.FleetMember, step endpoin
 		}
 	}
 }
+
+// Unlike an update of other tags, an adoption is also sent for a broken endpoint.
+func TestFailedAdoptionHidesNoRejectedConnection(t *testing.T) {
+	t.Parallel()
+	for code, status := range map[string]int{"ScopeLocked": 409, "RequestDisallowedByPolicy": 403, "AuthorizationFailed": 403, "ServerTimeout": 503} {
+		withConnectedMember(t, code, func(t *testing.T, f *taggedFleet) {
+			f.Spec.Owner, f.Spec.Adopt = "portal/payments", true
+			fixture.Check(t, errors.Join(f.Sim.InjectFault(simulator.Fault{Method: http.MethodPut, Status: status, Code: code, Times: -1}), f.fleet.Set(f.Spec)))
+			if m, _, _ := f.settle(t); !m.Ready || m.Err == nil {
+				t.Fatalf("got Ready %t and %v for a working endpoint, want Ready and an error", m.Ready, m.Err)
+			}
+			fixture.Check(t, f.Sim.RejectConnection(f.Spec.ID().String(), ""))
+			if m, step, _ := f.settle(t); m.Ready || step.PresumedReady != 0 {
+				t.Errorf("got Ready %t and %d presumed ready for a connection that is %s", m.Ready, step.PresumedReady, m.Endpoint.ConnectionStatus)
+			}
+		})
+	}
+}
+
+func TestNewMemberWithDeniedTagsIsReadyIfItWorks(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[simulator.EndpointState]bool{simulator.EndpointStateActive: true, simulator.EndpointStateDiscovered: false} {
+		synctest.Test(t, func(t *testing.T) {
+			f := &taggedFleet{Clouds: fixture.New(t, fixture.Options{}), fleet: new(endpoint.Fleet)}
+			_, err := f.Sim.AddEndpoint(simulator.Endpoint{Name: f.Spec.EndpointID.Name, SubnetID: f.Spec.SubnetID.String(), State: state})
+			fixture.Check(t, err)
+			f.Spec.Owner, f.Spec.Adopt = "portal/payments", true
+			f.changeTags(t, simulator.Fault{Method: http.MethodPut, Status: 409, Code: "ScopeLocked", Times: -1})
+			if m, _, _ := f.settle(t); m.Ready != want || !errors.Is(m.Err, endpoint.ErrLocked) {
+				t.Errorf("%s: got Ready %t and %v, want %t and ErrLocked", state, m.Ready, m.Err, want)
+			}
+		})
+	}
+}

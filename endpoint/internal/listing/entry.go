@@ -44,7 +44,7 @@ func readAzure(ctx context.Context, c *remote.Client, entries []*Entry, start ti
 // setAzure stores a read of Azure. start is the time at which TiDB Cloud was read.
 func (e *Entry) setAzure(read inventory.Result, start time.Time) {
 	if read.Err != nil && !errors.Is(read.Err, failure.ErrNotFound) {
-		e.fail(read.Err)
+		e.fail(errs.OrWithoutAzure(read.Err))
 		return
 	}
 	e.RequestMessage = model.ConnectionTo(read.PrivateEndpoint, e.Endpoint.Service.Snapshot()).RequestMessage

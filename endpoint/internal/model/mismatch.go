@@ -1,6 +1,8 @@
 package model
 
 import (
+	"slices"
+
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
@@ -25,18 +27,22 @@ func (v Verdict) MismatchFor(caller Caller, op string, e EndpointSnapshot, owned
 	case owned && lostItsCluster: // without the record, a removal would fail the ownership check
 		remedy = RemedyCheckTarget + ". If the endpoint's cluster was deleted or re-created, " + caller.reconnection()
 	case !owned && e.Alive():
-		remedy = v.remedyNameTaken(caller, remedy)
+		remedy = v.remedyNameTaken(caller, e, remedy)
 	}
 	return failure.Advise(&failure.Error{Op: op, Origin: failure.OriginAzure, Resource: e.ID.String(), Found: found, Err: failure.ErrMismatch}, remedy)
 }
 
 // remedyNameTaken returns the remedy for a live endpoint that may be somebody else's. A fleet or a controller
-// later deletes whatever it adopts, so the remedy does not explain how to match the endpoint.
-func (v Verdict) remedyNameTaken(caller Caller, remedy failure.Advice) failure.Advice {
+// later deletes whatever it reuses, so the remedy does not explain how to match the endpoint.
+func (v Verdict) remedyNameTaken(caller Caller, e EndpointSnapshot, remedy failure.Advice) failure.Advice {
 	if len(v.OfService) == 0 { // a wrong target or region keeps its own remedy
 		remedy = "check the spec. If it is correct, use another endpoint name"
 	}
 	remedy += ", because the existing endpoint may be in use"
+	lacksOwner := e.Owner == "" && slices.ContainsFunc(v.OfSpec, func(d difference) bool { return d.property == fieldOwner })
+	if lacksOwner && len(v.OfService) == 0 {
+		remedy += CheckRemovedTags
+	}
 	if caller == CallerFleet {
 		remedy += ". To drop this member, call Release"
 	}

@@ -12,7 +12,7 @@ import (
 
 // removalState is the part of a reconcileState that says what to delete.
 type removalState struct {
-	// Owned contains the endpoints that Reconcile created or adopted, the most recent first.
+	// Owned contains the endpoints that Reconcile created or reused, the most recent first.
 	Owned owner.Ledger `json:",omitempty"`
 	// Removing is the fingerprint of the spec that the state's run deletes; "" if the run connects.
 	Removing string `json:",omitempty"`

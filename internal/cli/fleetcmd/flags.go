@@ -35,7 +35,7 @@ func (o *options) register(flags *pflag.FlagSet) {
 	flags.IntVar(&o.Concurrency, "concurrency", 0, "Maximum `number` of concurrent requests to each cloud, excluding bulk reads (default 16)")
 	flags.BoolVar(&o.updateTags, "update-tags", false, "Apply the file's tags to existing endpoints, and keep their other tags")
 	flags.BoolVar(&o.Adopt, "adopt", false, "Make this fleet the owner of the listed endpoints that have no owner")
-	base.PastedVar(flags, &o.AdoptFrom, "adopt-from", "Take over the listed endpoints of this `owner`, or of the fleet with this name")
+	base.PastedVar(flags, &o.AdoptFrom, "adopt-from", "Adopt the listed endpoints of this `owner`, or of the fleet with this name")
 	flags.BoolVar(&o.Prune, "prune", false, "Delete the endpoints that this fleet owns but the file no longer lists")
 	flags.BoolVar(&o.Delete, "delete", false, "Delete all endpoints that this fleet owns, instead of applying the file")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Delete without prompting for confirmation")

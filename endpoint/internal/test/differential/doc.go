@@ -3,8 +3,8 @@
 //
 // A script has slow responses, other teams that reuse endpoint names, changing specs, tags and owners,
 // crashes and restarts. Six drivers run each script and must agree: a fleet in memory, a fleet that a new
-// client reloads at every step, single calls of Connect and Disconnect, the four steps with Disconnect,
-// Reconcile with Disconnect, and Reconcile with ReconcileDisconnect.
+// client reloads at every step, single calls of Connect and Disconnect, the four steps with SetOwner and
+// Disconnect, Reconcile with Disconnect, and Reconcile with ReconcileDisconnect.
 //
 //	go test ./endpoint/internal/test/differential -first 1 -seeds 2000
 //

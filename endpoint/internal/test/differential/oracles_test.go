@@ -146,6 +146,7 @@ func (w *testbed) inspect() {
 	}
 	if w.driver == drivers[0] {
 		w.audit()
+		w.listOwned()
 	}
 }
 

@@ -2,6 +2,7 @@ package differential
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"io"
 	"math/rand/v2"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
@@ -60,6 +62,42 @@ func (s *slot) actsFor(t truth) bool {
 	return t.adoptable(s.want) || slices.ContainsFunc([]*want{s.want, s.old, s.had}, func(w *want) bool {
 		return w != nil && w.Ownership.Owner == t.owner
 	})
+}
+
+// setOwner makes the change of owner that a spec asks for with SetOwner, whether or not the spec describes the endpoint.
+func (d *singleDriver) setOwner(ctx context.Context, s *slot, spec endpoint.Spec) error {
+	from, to := spec.AdoptFrom, spec.Owner
+	spec.Owner, spec.Adopt, spec.AdoptFrom = "", false, ""
+	found, err := d.process().Get(ctx, spec, nil)
+	if err == nil {
+		err = found.Endpoint.SetOwner(ctx, from, to, nil)
+	}
+	d.locked(func() {
+		if now := d.truth(s.name); err == nil && !s.loose && !now.fits(s.want) {
+			d.fail("ownership: SetOwner succeeds without the new owner", "pe%d: %v", s.name, now)
+		}
+	})
+	return err
+}
+
+// listOwned checks that each owner's list has exactly that owner's private endpoints.
+func (w *testbed) listOwned() {
+	for owner := 1; owner < len(owners); owner++ {
+		if !slices.ContainsFunc(w.slots[:2], func(s *slot) bool { return int(s.owner.Load()) == owner }) {
+			continue // this saves time
+		}
+		listed, err := w.process().List(context.Background(), &endpoint.ListOptions{SubscriptionID: w.Spec.EndpointID.SubscriptionID, Owner: owners[owner]})
+		for _, s := range w.slots[:2] {
+			t := w.truth(s.name)
+			i := slices.IndexFunc(listed, func(l endpoint.Listed) bool { return l.Endpoint.Snapshot().ID.Equal(w.id(s.name)) })
+			switch owned := t.exists() && t.owner == owner; {
+			case i < 0 && owned && err == nil:
+				w.fail("report: List misses an owner's endpoint", "pe%d: %v", s.name, t)
+			case i >= 0 && (!owned || listed[i].Service.NodeGroup.Cluster != w.targets[t.target].cluster):
+				w.fail("report: List has an endpoint of another owner or cluster", "pe%d: %v; listed at %v", s.name, t, listed[i].Service.NodeGroup)
+			}
+		}
+	}
 }
 
 // ownerIn returns the owner that a request writes.

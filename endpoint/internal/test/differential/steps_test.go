@@ -9,11 +9,14 @@ import (
 )
 
 // takeSteps connects an endpoint with the four steps. It calls Connect only for what they do not offer:
-// replacing the endpoint, updating its tags and handing it over.
+// replacing the endpoint, updating its tags, and adopting an endpoint whose owner SetOwner cannot change.
 func (d *singleDriver) takeSteps(ctx context.Context, s *slot) (host string, err error) {
 	spec, before, reader := d.spec(s.name, *s.want), d.truth(s.name), d.round.has("reader")
-	if before.adoptable(s.want) {
-		return d.connect(ctx, spec, nil)
+	if before.exists() && (spec.Adopt || spec.AdoptFrom != "") {
+		if err := d.setOwner(ctx, s, spec); err != nil && before.adoptable(s.want) {
+			return d.connect(ctx, spec, nil)
+		}
+		spec.Adopt, spec.AdoptFrom, before = false, "", d.truth(s.name)
 	}
 	ep, err := d.activate(ctx, s, spec, before)
 	if s.kept, s.keptFor = ep, *s.want; reader || ctx.Err() != nil {

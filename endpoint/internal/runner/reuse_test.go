@@ -7,7 +7,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-func TestCreateEndpointAdoptsAnEndpointWhoseAddressIsUnreadable(t *testing.T) {
+func TestCreateEndpointReusesAnEndpointWhoseAddressIsUnreadable(t *testing.T) {
 	t.Parallel()
 	inBubble(t, "registration being deleted", func(t *testing.T) {
 		w := fixture.New(t, fixture.Options{})

@@ -20,9 +20,9 @@ func (r *Run) finishCreation(ctx context.Context) error {
 	}
 	limited, cancel := pipeline.Share(ctx, 2)
 	defer cancel()
-	for confirming := r.adoptable(); confirming && r.state.Action != model.ActionNone; {
+	for confirming := r.reusable(); confirming && r.state.Action != model.ActionNone; {
 		err := r.advance(limited)
-		confirming = r.adoptable() || r.inconclusive(err)
+		confirming = r.reusable() || r.inconclusive(err)
 		switch {
 		case err == nil:
 		case confirming && ctx.Err() == nil:
@@ -35,8 +35,8 @@ func (r *Run) finishCreation(ctx context.Context) error {
 	return r.proceed(ctx)
 }
 
-// adoptable reports whether a hurried CreateEndpoint would return the endpoint at once.
-func (r *Run) adoptable() bool {
+// reusable reports whether a hurried CreateEndpoint would return the endpoint at once.
+func (r *Run) reusable() bool {
 	now := r.Situation()
 	action, err := decide.CreatingInHurry().Decide(r.spec, now)
 	return action == model.ActionNone && err == nil && !now.Retired()
