@@ -12,13 +12,10 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
 )
 
-// ownerExtension makes [Client.beginSetOwner] available within this module.
-type ownerExtension = clientext.OwnerExtension[func(
-	ctx context.Context, id PrivateEndpointID, from string, tags map[string]string, options *BeginUpdatePrivateEndpointTagsOptions,
-) (*runtime.Poller[PrivateEndpoint], error)]
+// ownerExtension is unexported, so that embedding it adds nothing to the API.
+type ownerExtension = clientext.OwnerExtension
 
-// beginSetOwner is [Client.BeginUpdatePrivateEndpointTags] for an endpoint that must still have the owner from, or no
-// owner for "". It first removes the ownership tags, so tags must contain those of the new owner, if there is one.
+// beginSetOwner implements [clientext.BeginSetOwner].
 func (c *Client) beginSetOwner(
 	ctx context.Context, id PrivateEndpointID, from string, tags map[string]string, options *BeginUpdatePrivateEndpointTagsOptions,
 ) (*runtime.Poller[PrivateEndpoint], error) {

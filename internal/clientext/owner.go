@@ -1,17 +1,26 @@
 package clientext
 
-// OwnerExtension gives package endpoint the operation of a privatelink.Client that changes the ownership tags. The
-// client embeds it. Begin is the type of that operation, which this package cannot import.
-type OwnerExtension[Begin any] struct{ begin Begin }
+import "context"
 
-// NewOwnerExtension returns an extension for which [BeginSetOwner] returns begin.
-func NewOwnerExtension[Begin any](begin Begin) *OwnerExtension[Begin] {
-	return &OwnerExtension[Begin]{begin}
+// OwnerExtension gives package endpoint the operation of a privatelink.Client that changes the ownership tags. The
+// client embeds it.
+type OwnerExtension struct{ beginSetOwner any }
+
+// setOwnerFunc is that operation. Its type parameters stand for types of privatelink, which this package cannot import.
+type setOwnerFunc[Poller, ID, Options any] = func(ctx context.Context, id ID, from string, tags map[string]string, options Options) (Poller, error)
+
+// NewOwnerExtension returns an extension. The function implements [BeginSetOwner].
+func NewOwnerExtension[Poller, ID, Options any](begin setOwnerFunc[Poller, ID, Options]) *OwnerExtension {
+	return &OwnerExtension{begin}
 }
 
-func (e *OwnerExtension[Begin]) ownerOperation() Begin { return e.begin } //nolint:unused // privatelink.Client gets it by embedding
+func (e *OwnerExtension) ownerExtensionOf() *OwnerExtension { return e } //nolint:unused // privatelink.Client gets it by embedding
 
-// BeginSetOwner returns the client's operation that changes the owner of a private endpoint.
-func BeginSetOwner[Begin any](client interface{ ownerOperation() Begin }) Begin {
-	return client.ownerOperation()
+// AzureClient is implemented by *privatelink.Client.
+type AzureClient interface{ ownerExtensionOf() *OwnerExtension }
+
+// BeginSetOwner is the client's BeginUpdatePrivateEndpointTags for an endpoint that must still have the owner from, or
+// no owner for "". It first removes the ownership tags, so tags must contain those of the new owner, if there is one.
+func BeginSetOwner[Poller, ID, Options any](ctx context.Context, c AzureClient, id ID, from string, tags map[string]string, options Options) (Poller, error) {
+	return c.ownerExtensionOf().beginSetOwner.(setOwnerFunc[Poller, ID, Options])(ctx, id, from, tags, options)
 }
