@@ -3,10 +3,10 @@ package role
 
 import (
 	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/kernel"
@@ -151,8 +151,7 @@ func (s *Set) Undefine(d *Definition) {
 func Derived(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80
-	h := hex.EncodeToString(sum[:16])
-	return strings.Join([]string{h[:8], h[8:12], h[12:16], h[16:20], h[20:]}, "-")
+	return uuid.UUID(sum[:16]).String()
 }
 
 // GUID returns the name at the end of a definition's ID, in lower case.

@@ -3,12 +3,12 @@ package expression
 import (
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/hex"
 	"net/url"
 	"strconv"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+	"uuid"
 )
 
 // builder builds a text of bounded size.
@@ -158,8 +158,7 @@ var (
 	guid = onStrings(func(s []string) any {
 		sum := hashed(s)
 		sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80
-		text := hex.EncodeToString(sum[:16])
-		return text[:8] + "-" + text[8:12] + "-" + text[12:16] + "-" + text[16:20] + "-" + text[20:]
+		return uuid.UUID(sum[:16]).String()
 	})
 )
 
