@@ -47,29 +47,33 @@ const sdk = "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/"
 // about: they concern types that are simulated. Operations on resources of any type do
 // not count.
 var azureModules = []struct {
-	module, title string
-	about         *regexp.Regexp
+	modules []string
+	title   string
+	about   *regexp.Regexp
 }{
-	{sdk + "network/armnetwork/v12", "Microsoft.Network", regexp.MustCompile(`^/subscriptions/.*/providers/Microsoft\.Network/(privateEndpoints|privateLinkServices|virtualNetworks|networkInterfaces|publicIPAddresses|applicationSecurityGroups|networkSecurityGroups|routeTables|publicIPPrefixes|natGateways|loadBalancers|ipGroups|locations)(/|$)`)},
-	{sdk + "privatedns/armprivatedns/v2", "Private DNS", regexp.MustCompile(`^/subscriptions/`)},
-	{sdk + "storage/armstorage", "Microsoft.Storage", regexp.MustCompile(`^/subscriptions/.*/storageAccounts(/\{accountName\}(/[^/]+|/private.*)?)?$`)},
-	{sdk + "resources/armresources", "Microsoft.Resources", regexp.MustCompile(`^/subscriptions/`)},
-	{sdk + "resources/armlocks", "Locks", regexp.MustCompile(`^/subscriptions/`)},
-	{sdk + "authorization/armauthorization/v2", "Permissions", regexp.MustCompile(`^/subscriptions/.*/permissions$`)},
-	{sdk + "resources/armsubscriptions/v2", "Subscriptions and tenants", regexp.MustCompile(`^/(subscriptions|tenants)`)},
+	{[]string{sdk + "network/armnetwork/v12"}, "Microsoft.Network", regexp.MustCompile(`^/subscriptions/.*/providers/Microsoft\.Network/(privateEndpoints|privateLinkServices|virtualNetworks|networkInterfaces|publicIPAddresses|applicationSecurityGroups|networkSecurityGroups|routeTables|publicIPPrefixes|natGateways|loadBalancers|ipGroups|locations)(/|$)`)},
+	{[]string{sdk + "privatedns/armprivatedns/v2"}, "Private DNS", regexp.MustCompile(`^/subscriptions/`)},
+	{[]string{sdk + "storage/armstorage/v2"}, "Microsoft.Storage", regexp.MustCompile(`^/subscriptions/.*/storageAccounts(/\{accountName\}(/[^/]+|/private.*)?)?$`)},
+	{[]string{sdk + "resources/armresources/v4", sdk + "resources/armdeployments"}, "Microsoft.Resources", regexp.MustCompile(`^/subscriptions/`)},
+	{[]string{sdk + "resources/armlocks"}, "Locks", regexp.MustCompile(`^/subscriptions/`)},
+	{[]string{sdk + "authorization/armauthorization/v2"}, "Permissions", regexp.MustCompile(`^/subscriptions/.*/permissions$`)},
+	{[]string{sdk + "resources/armsubscriptions/v2"}, "Subscriptions and tenants", regexp.MustCompile(`^/(subscriptions|tenants)`)},
 }
 
 // azureOperations reads the operations once. They are grouped like azureModules.
 var azureOperations = sync.OnceValues(func() ([][]*operation, error) {
 	var all [][]*operation
 	for _, m := range azureModules {
-		operations, err := readModule(m.module)
+		operations, err := readModules(m.modules)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", m.module, err)
+			return nil, err
 		}
 		operations = slices.DeleteFunc(operations, func(o *operation) bool {
 			return !m.about.MatchString(o.path) || strings.Contains(o.path, "{parentResourcePath}")
 		})
+		for _, o := range operations {
+			pin(o.body, map[*shape]bool{})
+		}
 		slices.SortFunc(operations, byPath)
 		all = append(all, operations)
 	}
@@ -98,6 +102,17 @@ func mustAzure(t testing.TB) [][]*operation {
 		t.Fatal(err)
 	}
 	return operations
+}
+
+func readModules(modules []string) (all []*operation, _ error) {
+	for _, module := range modules {
+		operations, err := readModule(module)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", module, err)
+		}
+		all = append(all, operations...)
+	}
+	return all, nil
 }
 
 func readModule(module string) ([]*operation, error) {

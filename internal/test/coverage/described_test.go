@@ -74,7 +74,7 @@ func TestDescribed(t *testing.T) {
 				continue
 			}
 			t.Run(f.folder, func(t *testing.T) {
-				file, got := filepath.Join("../../../simulator/internal/arm", f.folder, "described.txt"), described(operations)
+				file, got := filepath.Join("../../../simulator/internal/arm", f.folder, "described.txt"), described(operations, pinnedVersions[f.title])
 				if *update {
 					if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 						t.Fatal(err)
@@ -93,8 +93,8 @@ func TestDescribed(t *testing.T) {
 	}
 }
 
-// described returns the shapes of all bodies of PUT and PATCH as text.
-func described(operations []*operation) string {
+// described returns the shapes of all bodies of PUT and PATCH as text. until overrides their api-version.
+func described(operations []*operation, until string) string {
 	var bodies []string
 	newest, types := "", map[string]*shape{}
 	for _, o := range operations {
@@ -105,6 +105,9 @@ func described(operations []*operation) string {
 		newest = max(newest, o.version)
 		bodies = append(bodies, o.method+" "+path+" "+o.body.name)
 		collect(o.body, types)
+	}
+	if until != "" {
+		newest = until
 	}
 	slices.Sort(bodies)
 	var b strings.Builder

@@ -7,8 +7,9 @@ import (
 	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/authorization/armauthorization/v2"
 	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/privatedns/armprivatedns/v2"
+	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/resources/armdeployments"
 	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/resources/armlocks"
-	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/resources/armresources"
+	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/resources/armresources/v4"
 	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/resources/armsubscriptions/v2"
-	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/storage/armstorage"
+	_ "github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/storage/armstorage/v2"
 )

@@ -33,7 +33,7 @@ func TestSecretFields(t *testing.T) {
 		})
 	}
 	for _, m := range azureModules {
-		operations, err := readModule(m.module)
+		operations, err := readModules(m.modules)
 		if err != nil {
 			t.Fatal(err)
 		}
