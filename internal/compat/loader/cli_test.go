@@ -14,8 +14,9 @@ import (
 // runCLI runs a command that must succeed against a state file, and returns the connections in that file.
 type runCLI func(t *testing.T, state string, arguments ...string) map[string]connection
 
-// newCLI builds tidbprivatelink from the checkout that go.mod points to.
-func newCLI(t *testing.T) runCLI {
+// buildCLI builds tidbprivatelink from the checkout that go.mod points to. It returns a function that runs a
+// command which must succeed, and the path of the profiles file.
+func buildCLI(t *testing.T) (run func(t *testing.T, arguments ...string) []byte, profiles string) {
 	t.Helper()
 	home := t.TempDir()
 	checkout, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/tidb-azure/tidbprivatelink").Output()
@@ -23,13 +24,25 @@ func newCLI(t *testing.T) runCLI {
 	if out, err := exec.Command("go", "build", "-C", strings.TrimSpace(string(checkout)), "-o", home+"/bin/", "./cmd/tidbprivatelink").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	return func(t *testing.T, state string, arguments ...string) map[string]connection {
+	config := filepath.Join(home, "Library", "Application Support") // macOS has no variable for it
+	return func(t *testing.T, arguments ...string) []byte {
 		t.Helper()
-		command := exec.Command(filepath.Join(home, "bin", "tidbprivatelink"), append(arguments, "--simulator="+state, "--timeout=0")...)
-		command.Env = []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "AppData=" + home}
-		if out, err := command.CombinedOutput(); err != nil {
+		command := exec.Command(filepath.Join(home, "bin", "tidbprivatelink"), arguments...)
+		command.Env = []string{"HOME=" + home, "XDG_CONFIG_HOME=" + config, "AppData=" + config}
+		out, err := command.CombinedOutput()
+		if err != nil {
 			t.Fatalf("%v: %v\n%s", arguments, err, out)
 		}
+		return out
+	}, filepath.Join(config, "tidbprivatelink", "profiles.yaml")
+}
+
+func newCLI(t *testing.T) runCLI {
+	t.Helper()
+	run, _ := buildCLI(t)
+	return func(t *testing.T, state string, arguments ...string) map[string]connection {
+		t.Helper()
+		run(t, append(arguments, "--simulator="+state, "--timeout=0")...)
 		sim, err := simulator.Load(strings.NewReader(readFile(t, state)), nil)
 		check(t, err)
 		return connections(t, sim)

@@ -3,6 +3,7 @@ module example.com/compat/temporal
 go 1.27.0
 
 require (
+	github.com/tidb-azure/tidbprivatelink v0.0.0
 	github.com/tidb-azure/tidbprivatelink/temporal v0.0.0
 	go.temporal.io/api v1.64.6
 	go.temporal.io/sdk v1.53.0
@@ -24,7 +25,6 @@ require (
 	github.com/robfig/cron v1.2.0 // indirect
 	github.com/stretchr/objx v0.5.3 // indirect
 	github.com/stretchr/testify v1.12.1 // indirect
-	github.com/tidb-azure/tidbprivatelink v0.0.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
