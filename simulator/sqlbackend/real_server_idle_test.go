@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"os/user"
-	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -112,7 +111,7 @@ func startMariaDB(t *testing.T, dir, address string) (stop func()) {
 	}
 	host, port, _ := net.SplitHostPort(address)
 	server := exec.Command("mariadbd", "--no-defaults", "--skip-grant-tables", "--skip-ssl", "--user="+account.Username,
-		"--datadir="+dir, "--tmpdir="+dir, "--socket="+filepath.Join(dir, "socket"), "--bind-address="+host, "--port="+port)
+		"--datadir="+dir, "--tmpdir="+dir, "--socket=socket", "--bind-address="+host, "--port="+port)
 	log, err := server.StderrPipe()
 	if err == nil {
 		err = server.Start()
