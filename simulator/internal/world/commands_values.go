@@ -148,9 +148,13 @@ type (
 	}
 	// EndpointTimes are when a private endpoint was created, and when the operation of
 	// Azure or the acceptance of TiDB Cloud ends that is in progress; zero for none.
+	// Tags and the connection's Description are what the web UI needs besides a snapshot.
 	EndpointTimes struct {
 		CreatedAt time.Time `json:"createdAt"`
 		DueAt     time.Time `json:"dueAt,omitzero"`
+
+		Tags        map[string]string `json:"tags,omitempty"`
+		Description string            `json:"description,omitempty"`
 	}
 	// LookupResult holds the addresses of a host.
 	LookupResult struct {

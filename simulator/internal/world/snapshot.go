@@ -91,7 +91,7 @@ func (s *State) endpointTimes() map[string]EndpointTimes {
 	times := map[string]EndpointTimes{}
 	for key, r := range s.arm.Resources {
 		if e, ok := r.(*network.PrivateEndpoint); ok {
-			t := EndpointTimes{e.Created, due[key]}
+			t := EndpointTimes{CreatedAt: e.Created, DueAt: due[key], Tags: maps.Clone(e.Tags), Description: e.Connection.Description}
 			if e.Op != nil {
 				t.DueAt = e.Op.Due
 			}
