@@ -270,6 +270,8 @@ func TestUnfinishedRecreationsCanBeDiscarded(t *testing.T) {
 	b.settleUntil(w, `document.querySelector('.progress').innerText.startsWith('3 re-creations did not finish')`)
 	b.click("three")
 	b.verdict("The re-creation of three did not finish")
+	b.click("Discard settings…")
+	b.verdict("Discard the settings of three?")
 	b.click("Discard settings")
 	b.sees("This tab keeps the settings of one, two.")
 	b.click("Retry")

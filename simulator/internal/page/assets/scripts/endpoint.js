@@ -38,22 +38,6 @@ function useReach(r) {
   return possible ? why : '';
 }
 
-/** useOwner returns the library's Spec.Owner that the endpoint's tags record, or "". @param {Row} r */
-function useOwner(r) {
-  const [read, set] = useState({ key: '', tag: '' });
-  useEffect(() => {
-    let gone = false;
-    if (!r.provisioning) return;
-    look(azurePath(r.id)).then((e) => {
-      const tag = Object.entries(e?.tags || {}).find(([name]) => name.toLowerCase() === 'tidbprivatelink-fleet')?.[1] || '';
-      if (!gone) set({ key: r.key, tag });
-    }, () => {});
-    return () => { gone = true; };
-  }, [r.key, r.provisioning, store.status?.version]);
-  if (!r.provisioning || read.key !== r.key || !read.tag) return '';
-  return read.tag.includes('/') ? read.tag : `fleetfile/${read.tag}`; // a fleet file stores only its name
-}
-
 /**
  * useResult is state that becomes null when the revision changes. It also discards a result that
  * was requested before the change and arrives after it.
@@ -72,19 +56,19 @@ export function Endpoint({ r }) {
   const unreachable = useReach(r), revision = revisionOf(r) + unreachable;
   const { verdict, cause, todo, stops } = verdictOf(r, unreachable), host = r.here?.host;
   const [json, show] = /** @type {typeof useResult<{azure?: unknown, tidb?: unknown}>} */ (useResult)(revision);
-  const owner = useOwner(r), history = historyOf(r), ended = r.tone === 'bad' && stops === 1;
+  const history = historyOf(r), ended = r.tone === 'bad' && stops === 1;
   const load = async () => {
     if (json) { show(null); return; }
     const c = r.here;
     show({ azure: r.provisioning && await look(azurePath(r.id)), tidb: c && await look(`/v1beta1/clusters/${c.clusterId}/tidbNodeGroups/${c.nodeGroupId}/privateEndpointConnections/${c.id}`) });
   };
-  return html`<${Head} back=${within('endpoints')}><b>${r.name}</b>${r.cluster && html` · <bdi>${r.cluster.displayName}</bdi>`}<//>
+  return html`<${Head} back=${within('endpoints')}><b>${r.label}</b>${r.cluster && html` · <bdi>${r.cluster.displayName}</bdi>`}<//>
     <h2 class="verdict">${verdict}</h2><p class="cause">${cause}</p>${todo}
     <${Way} r=${r} stops=${stops} revision=${revision}/>
     <section>${host && html`<div class="copy"><span class="soft">Host</span><${Copy} text=${host} what="the host name"/><span class="mono">${host}</span></div>`}
       <div class="copy"><span class="soft">Azure resource ID</span><span><${Do} repeatable kind="small" does=${load} aria-expanded=${String(Boolean(json))}>JSON<//> <${Copy} text=${r.id} what="the resource ID"/></span>
         <span class="mono" title=${r.id}>…/privateEndpoints/${r.name}</span></div>
-      ${owner && html`<div class="copy"><span class="soft">Owner</span><span></span><span class="mono">${owner}</span></div>`}</section>
+      ${r.owner && html`<div class="copy"><span class="soft">Owner</span><span></span><span class="mono">${r.owner}</span></div>`}</section>
     ${json?.azure && html`<${Text} label="Azure" text=${pretty(json.azure)}/>`}${json?.tidb && html`<${Text} label="TiDB Cloud" text=${pretty(json.tidb)}/>`}
     ${r.task?.error && html`<${Text} label="Kept settings" text=${pretty(r.task.definition)}/>`}
     ${r.word === 'Active' && host && html`<section><${ConnectionStrings} host=${host}/></section>`}

@@ -5,7 +5,7 @@ import { Icon, Mark, phone, Until } from './components.js';
 import { selectableRows, selectRows } from './picks.js';
 import { changed, store, useStore } from './store.js';
 import { ageOf } from './time.js';
-import { count, endpoints, find, many, others, shownBy, tones } from './rows.js';
+import { count, endpoints, find, many, others, shortHostOf, shownBy, tones } from './rows.js';
 import { Bar, useOrder } from './list.js';
 
 /** @typedef {import('./rows.js').Row} Row */
@@ -67,7 +67,7 @@ export function Endpoints({ at }) {
     ${found.length ? html`<table class="rows ${longest > longName ? 'long' : ''}" style=${{ '--name': `${longest * letterWidth}px` }}><caption class="hidden">Endpoints by cluster</caption>
       <thead><tr><td><${SelectAll} at=${at}/></td>${['Name', 'State', 'Subnet', 'IP address', 'Host', 'Age'].map((h) => html`<th scope="col">${h}</th>`)}</tr></thead>
       ${clusters.map((c, i) => html`<${Cluster} key=${c.id} c=${c} chosen=${chosen} at=${at} first=${all.length <= manyRows || i === 0} again=${again}/>`)}</table>`
-      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof typeof tones} */ (at.only)]}”</h2><p>You can filter by name, state, resource group, subnet, IP address or cluster.</p></div>`}</div>`;
+      : html`<div class="empty"><h2>No endpoint matches “${at.text || tones[/** @type {keyof typeof tones} */ (at.only)]}”</h2><p>You can filter by name, state, subnet, IP address, host, cluster or owner.</p></div>`}</div>`;
 }
 
 /** @param {{c: {id: string, name: string, rows: Row[]}, chosen?: string, at: import('./routing.js').Address, first: boolean, again: () => void}} props */
@@ -93,4 +93,4 @@ const Line = ({ r, at, chosen, picked }) => html`<tr class=${chosen ? 'chosen' :
   <td class="name"><a href=${link('endpoints', [r.ref], at)} aria-current=${chosen ? 'true' : undefined}>${r.label}</a></td>
   <td class="state"><b class=${r.tone === 'good' ? 'soft' : r.tone}>${r.word}</b><span class="soft cut">${r.due ? html`<${Until} at=${r.due} before=${r.word === 'Deleting' ? 'deleted in ' : undefined}/>` : r.why}</span></td>
   <td class="net soft cut" title=${r.net}>${r.net || '–'}</td><td class="at soft">${r.address || '–'}</td>
-  <td class="host soft cut" title=${r.here?.host}>${r.here?.host ? r.here.host.split('.')[0] : '–'}</td><td class="age soft">${ageOf(r.created)}</td></tr>`;
+  <td class="host soft cut" title=${r.here?.host}>${shortHostOf(r) || '–'}</td><td class="age soft">${ageOf(r.created)}</td></tr>`;

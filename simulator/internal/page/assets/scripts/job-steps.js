@@ -2,7 +2,7 @@
 import { registrations } from './actions.js';
 import { azurePath, call, command, look, Refusal, send } from './api.js';
 import { store } from './store.js';
-import { addressAtRisk, find, hasStaticAddress, isStray, nameOf, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
+import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, nameOf, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -14,7 +14,8 @@ import { addressAtRisk, find, hasStaticAddress, isStray, nameOf, obstacleOf, ren
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
  * sent reports whether the job has sent a request. isStatic reports whether the endpoint has a static IP address.
  * accepted reports whether the job only waits for TiDB Cloud to activate the endpoint.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, accepted?: boolean, seen: Seen, registration: string, registrations: string}} Job
+ * gone reports whether the endpoint was deleted before the job could plan its steps.
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, accepted?: boolean, gone?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
@@ -37,8 +38,24 @@ export async function mustWaitForTurn(job, running, now) {
   return peers.some((p) => p.isStatic !== job.isStatic && (p.steps.includes('CreateEndpoint') || p.isStatic && p.steps[0] === 'Plan'));
 }
 
-/** planJob sets a job's steps from the current state of its endpoint. @param {Job} job @param {Snapshot} now */
+/** planJob sets a job's steps. It sets none if another client's deletion has left nothing to do. @param {Job} job @param {Snapshot} now */
 export async function planJob(job, now) {
+  try {
+    await planSteps(job, now);
+  } catch (e) {
+    if (!hasNothingLeft(job, await call('GET', 'snapshot'))) throw e;
+    Object.assign(job, { steps: [], gone: true });
+  }
+}
+
+/** hasNothingLeft reports whether there is nothing to delete, or no settings from which to re-create. @param {Job} job @param {Snapshot} now */
+function hasNothingLeft(job, now) {
+  if (job.definition || endpointIn(job, now)) return false;
+  return job.action === 're-create' || job.action === 'delete' && !now.connections.some((c) => c.id === job.seen.here?.id);
+}
+
+/** planSteps sets a job's steps from the current state of its endpoint. @param {Job} job @param {Snapshot} now */
+async function planSteps(job, now) {
   const r = find(job.key), current = endpointIn(job, now); // the row can be older than an earlier attempt
   if (!r) throw new Refusal('The endpoint no longer exists.');
   if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw nameTaken();
@@ -151,6 +168,17 @@ const endpointIn = (job, now) => now.privateEndpoints.find((e) => e.id.toLowerCa
 const registrationIn = (job, now) => now.connections.find((c) => c.endpointId.toLowerCase() === job.id.toLowerCase() && registrations(c) === job.registrations);
 
 /**
+ * showsEffect report whether a snapshot shows the change that a request step makes, whichever client made it.
+ * @type {Record<string, (job: Job, now: Snapshot) => boolean>}
+ */
+const showsEffect = {
+  DeleteEndpoint: (job, now) => [undefined, 'Deleting'].includes(endpointIn(job, now)?.provisioningState),
+  Unregister: (job, now) => !now.connections.some((c) => `${registrations(c)}/${c.id}` === job.registration && c.state !== 'DELETING'),
+  CreateEndpoint: (job, now) => ![undefined, 'Failed'].includes(endpointIn(job, now)?.provisioningState),
+  Accept: (job, now) => ['PENDING', 'ACTIVE'].includes(registrationIn(job, now)?.state || ''),
+};
+
+/**
  * checkStillUnwanted throws if another client has accepted or re-created the endpoint since the user
  * saw it. It reads both clouds again, because the other jobs can take minutes after the snapshot.
  * @param {Job} job
@@ -159,8 +187,9 @@ async function checkStillUnwanted(job) {
   const [now, created] = await Promise.all([call('GET', 'snapshot'), creationTimeOf(job)]), { seen } = job;
   const connection = endpointIn(job, now)?.connectionStatus, listed = registrationIn(job, now);
   const sameRegistration = listed?.id === seen.here?.id && listed?.state === seen.here?.state;
-  const accepted = ['PENDING', 'ACTIVE'].includes(listed?.state || '') && !sameRegistration;
-  const recovered = mayWork(connection) && (accepted || connection !== seen.connection), replaced = created && created !== seen.created;
+  const accepted = showsEffect.Accept(job, now) && !sameRegistration;
+  const expected = mayWork(seen.connection) && isSameAcceptance(seen, listed);
+  const recovered = mayWork(connection) && (accepted || connection !== seen.connection) && !expected, replaced = created && created !== seen.created;
   if (recovered || replaced) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
 }
 
@@ -181,14 +210,12 @@ async function sendFor(job, ...request) {
  */
 const requestSteps = {
   async DeleteEndpoint(job, now) {
-    const state = endpointIn(job, now)?.provisioningState;
-    if (!state || state === 'Deleting') return;
+    if (showsEffect.DeleteEndpoint(job, now)) return;
     await checkStillUnwanted(job);
     await sendFor(job, 'DELETE', azurePath(job.id));
   },
   async Unregister(job, now) {
-    const listed = now.connections.find((c) => `${registrations(c)}/${c.id}` === job.registration);
-    if (!listed || listed.state === 'DELETING') return;
+    if (showsEffect.Unregister(job, now)) return;
     await checkStillUnwanted(job);
     await sendFor(job, 'DELETE', job.registration);
   },
@@ -197,7 +224,7 @@ const requestSteps = {
     const fresh = await call('GET', 'snapshot'), state = endpointIn(job, fresh)?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
     if (!state && mustWaitForAddress(job, fresh)) return 'later';
     if (state) await checkDefinition(job);
-    if (!state || state === 'Failed') await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
+    if (!showsEffect.CreateEndpoint(job, fresh)) await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
   },
   async CreateZoneGroup(job) {
     const { path, body } = zoneGroupOf(job);
@@ -216,10 +243,10 @@ const requestSteps = {
 
 /** waitSteps report whether a wait is over, and throw if it has failed. @type {Record<string, (job: Job, now: Snapshot) => boolean | Promise<boolean>>} */
 const waitSteps = {
-  WaitForEndpoint(job, now) {
-    const state = endpointIn(job, now)?.provisioningState;
-    if (state && state !== 'Deleting') throw new Refusal('Azure failed to delete the private endpoint.', 'azure', 400);
-    return !state;
+  async WaitForEndpoint(job, now) {
+    if (showsEffect.DeleteEndpoint(job, now)) return !endpointIn(job, now);
+    if (await creationTimeOf(job) === job.seen.created) throw new Refusal('Azure failed to delete the private endpoint.', 'azure', 400);
+    return true; // another client has created a new endpoint with the name
   },
   WaitForUnregistration: (job, now) => registrationIn(job, now)?.state !== 'DELETING',
   WaitForCreation(job, now) {
@@ -246,8 +273,15 @@ const waitSteps = {
  */
 export async function takeSteps(job, now) {
   while (job.steps.length && await waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
-  const request = requestSteps[job.steps[0]];
-  if (!request || await request(job, now) === 'later') return false;
-  job.steps.shift();
+  const { steps: [step], sent } = job, request = requestSteps[step];
+  try {
+    if (!request || await request(job, now) === 'later') return false;
+    job.steps.shift();
+  } catch (e) {
+    // If another client was faster, the cloud rejects the request, and the next pass skips the step.
+    const rejected = e instanceof Refusal && e.cloud && e.status >= 400 && e.status < 500;
+    if (!rejected || !showsEffect[step]?.(job, await call('GET', 'snapshot'))) throw e;
+    job.sent = sent;
+  }
   return true;
 }

@@ -13,8 +13,8 @@ import { many, nameOf, namesOf } from './rows.js';
 
 const jobsKey = 'privatelinksim-jobs', retryPause = 3000;
 
-/** noBatch is the initial record of a batch, which is all jobs since none was running. done has those that changed something. */
-const noBatch = () => ({ total: 0, failures: /** @type {Setback[]} */ ([]), done: /** @type {{name: string, action: import('./store.js').Action}[]} */ ([]) });
+/** noBatch is the initial record of a batch, which is all jobs since none was running. done has those that changed something, and gone those whose endpoint was already deleted. */
+const noBatch = () => ({ total: 0, failures: /** @type {Setback[]} */ ([]), done: /** @type {{name: string, action: import('./store.js').Action}[]} */ ([]), gone: /** @type {{name: string}[]} */ ([]) });
 
 /** @type {{world?: number, list: Job[]} & ReturnType<typeof noBatch>} */
 let queue = { list: [], ...noBatch(), ...JSON.parse(sessionStorage.getItem(jobsKey) || '{}') };
@@ -80,11 +80,11 @@ const doneLabels = { delete: 'Deleted', 're-create': 'Re-created', repair: 'Repa
 
 /** reportEnd reports the result of a batch, if its last job has ended. */
 function reportEnd() {
-  const { total, done, failures } = queue, unneeded = total - done.length - failures.length;
+  const { total, done, gone, failures } = queue, unneeded = total - done.length - gone.length - failures.length;
   if (runningJobs().length || total === 1 && failures.length) return;
   const changes = [...Map.groupBy(done, (d) => d.action)].map(([action, list]) => `${doneLabels[action]} ${list.length === 1 ? list[0].name : many(list.length, 'endpoint')}.`);
   const failed = failures.length && `${failures.length} of ${total} failed: ${namesOf(failures)}. ${failures.length > 1 ? 'First error: ' : ''}${failures[0].reason}`;
-  const parts = [...changes, unneeded && `${many(unneeded, 'endpoint')} needed no change.`, failed];
+  const parts = [...changes, gone.length && `${namesOf(gone)} ${gone.length > 1 ? 'were' : 'was'} already deleted.`, unneeded && `${many(unneeded, 'endpoint')} needed no change.`, failed];
   say(parts.filter(Boolean).join(' '), failures.length ? 'bad' : 'good');
 }
 
@@ -93,13 +93,15 @@ function reportEnd() {
  * first request and throws its error. All other errors are shown in the bottom bar.
  * @param {import('./store.js').Action} action
  * @param {Row[]} rows
+ * @param {string} started the message to show, unless the action has already ended
  */
-export async function act(action, rows) {
+export async function act(action, rows, started) {
   const taken = new Set(jobs().map((job) => job.key));
   const added = rows.filter((r) => !taken.has(r.key)).map((r) => newJob(action, r));
   countJobs(added);
   if (added.length === 1) await startJob(added[0]);
   else saveJobs([...jobs(), ...added]);
+  if (added.some((job) => job.steps.length)) say(started, 'busy');
   void proceed();
 }
 
@@ -165,6 +167,7 @@ async function stepJob(job, now) {
   if (await takeSteps(job, now)) rerun = true; // a request that changed nothing causes no event
   if (job.steps.length || job.error) return;
   if (job.sent) queue.done.push({ name: nameOf(job.id), action: job.action });
+  else if (job.gone || job.action === 'delete') queue.gone.push({ name: nameOf(job.id) });
   saveJobs(jobs());
   reportEnd();
 }

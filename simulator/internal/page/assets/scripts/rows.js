@@ -7,9 +7,10 @@ import { store } from './store.js';
  * @typedef {'bad' | 'wait' | 'busy' | 'good'} Tone
  * @typedef {{id: string, key: string, ref: string, name: string, label: string, word: string, tone: Tone, why: string, due: number, created?: string,
  *   net: string, subnetId: string, location: string, address: string, target: string, provisioning: string, connection: string,
- *   here?: import('./store.js').Connection, cluster?: Cluster, group?: NodeGroup, text: string, task?: import('./store.js').Task, flawed: boolean}} Row
+ *   here?: import('./store.js').Connection, cluster?: Cluster, group?: NodeGroup, owner: string, description: string, task?: import('./store.js').Task, flawed: boolean}} Row
  * key is the lower-case resource ID, with a suffix for a stray registration. label is the name, with
- * the resource group if the name is ambiguous. flawed reports whether the endpoint is broken, even during a job.
+ * what tells it apart if the name is ambiguous. flawed reports whether the endpoint is broken, even during a job.
+ * owner is the library's Spec.Owner, and description is what the service's owner wrote about the connection.
  */
 
 /** tones are the groups of states, most urgent first. @type {Record<Tone, string>} */
@@ -72,8 +73,13 @@ export function endpoints() {
   // An endpoint that is being re-created keeps its row while neither cloud has it.
   const listed = new Set(all.map((r) => r.key));
   for (const [key, task] of store.tasks) if (task.action === 're-create' && !listed.has(key)) all.push(rowOf(task, undefined, owners.get(task.target.toLowerCase())));
-  for (const namesakes of Map.groupBy(all, (r) => r.name).values()) if (namesakes.length > 1) distinguish(namesakes);
-  byName = new Map(all.flatMap((r) => [[r.ref, r], [r.key, r]]));
+  const previous = byName;
+  byName = new Map(all.map((r) => [r.key, r]));
+  for (const [name, namesakes] of Map.groupBy(all, (r) => r.name)) {
+    if (namesakes.length > 1) distinguish(namesakes, traits, []);
+    // An open panel keeps its endpoint when a namesake appears.
+    byName.set(name, namesakes.find((r) => r.key === previous.get(name)?.key) || namesakes.find((r) => r.task) || namesakes[0]);
+  }
   byNetwork = Map.groupBy(s.privateEndpoints, (e) => networkOf(e.subnetId).toLowerCase());
   rows = all.sort((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone) || a.name.localeCompare(b.name));
   return rows;
@@ -82,16 +88,36 @@ export function endpoints() {
 /** isStray reports whether a row is a registration at another node group than its endpoint's. @param {{id: string, key: string}} r */
 export const isStray = (r) => r.key !== r.id.toLowerCase();
 
-/** @param {string} id */
-const resourceGroupOf = (id) => id.split('/')[4] || '';
+/** traits tell namesakes apart, the most familiar first. Together they identify a row. @type {((r: Row) => string)[]} */
+const traits = [
+  (r) => r.id.split('/')[4],
+  (r) => r.cluster?.displayName || 'no cluster',
+  (r) => `subscription ${r.id.split('/')[2]}`,
+  (r) => `node group ${r.group?.id}`,
+];
 
-/** distinguish gives rows that share a name a unique reference, and a label that tells them apart. @param {Row[]} namesakes */
-function distinguish(namesakes) {
-  const groups = new Set(namesakes.map((r) => resourceGroupOf(r.id).toLowerCase()));
+/**
+ * distinguish gives rows that share a name a unique reference, and a label with the traits in which they differ.
+ * @param {Row[]} namesakes
+ * @param {typeof traits} untried
+ * @param {string[]} found
+ */
+function distinguish(namesakes, [trait, ...untried], found) {
+  if (namesakes.length > 1 && trait) {
+    const groups = Map.groupBy(namesakes, (r) => trait(r).toLowerCase());
+    for (const alike of groups.values()) distinguish(alike, untried, groups.size > 1 ? [...found, trait(alike[0])] : found);
+    return;
+  }
   for (const r of namesakes) {
     r.ref = isStray(r) ? r.key : r.id;
-    r.label = `${r.name} (${groups.size > 1 ? resourceGroupOf(r.id) : r.cluster?.displayName})`;
+    r.label = `${r.name} (${found.join(', ')})`;
   }
+}
+
+/** ownerIn returns the owner that an endpoint's tags record, or "". @param {Record<string, string>} [tags] */
+function ownerIn(tags) {
+  const tag = Object.entries(tags || {}).find(([name]) => name.toLowerCase() === 'tidbprivatelink-fleet')?.[1] || '';
+  return !tag || tag.includes('/') ? tag : `fleetfile/${tag}`; // a fleet file stores only its name
 }
 
 /** find returns the row for a name or resource ID. @param {string | undefined} ref */
@@ -104,22 +130,22 @@ export function find(ref) {
 /**
  * @param {Partial<import('./store.js').PrivateEndpoint> & {id: string}} e
  * @param {import('./store.js').Connection | undefined} here
- * @param {{cluster: Cluster, group: NodeGroup} | undefined} owner
+ * @param {{cluster: Cluster, group: NodeGroup} | undefined} home
  * @param {string} [key]
  * @returns {Row}
  */
-function rowOf(e, here, owner, key = e.id.toLowerCase()) {
-  const times = store.times.get(key), name = nameOf(e.id);
+function rowOf(e, here, home, key = e.id.toLowerCase()) {
+  const times = store.times.get(key), task = store.tasks.get(key), name = nameOf(e.id);
+  const tags = times ? times.tags : task?.definition?.body.tags; // a re-creation has them while Azure does not
   const r = {
     id: e.id, key, ref: name, name, label: name, subnetId: e.subnetId || '', net: netOf(e.subnetId || ''), location: e.location || '', target: e.target || '',
     address: e.privateIpAddress || here?.privateIpAddress || '', provisioning: e.provisioningState || '', connection: e.connectionStatus || '',
-    here, ...owner, created: times?.createdAt, due: times?.dueAt ? Date.parse(times.dueAt) : 0,
+    here, ...home, owner: ownerIn(tags), description: times?.description || '', created: times?.createdAt, due: times?.dueAt ? Date.parse(times.dueAt) : 0,
   };
-  const task = store.tasks.get(key), state = stateOf(r, store.verdicts[key]), flawed = isBroken({ word: state[0], tone: state[1] });
+  const state = stateOf(r, store.verdicts[key]), flawed = isBroken({ word: state[0], tone: state[1] });
   const [word, tone, why] = task ? stateDuring(task, state) : state;
-  const text = [r.name, resourceGroupOf(e.id), word, tones[tone], why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
   const neverReady = tone === 'bad' || word === 'Pending' && isPaused(r.cluster); // by waiting alone
-  return { ...r, word, tone, why, text, task, flawed, due: neverReady ? 0 : r.due };
+  return { ...r, word, tone, why, task, flawed, due: neverReady ? 0 : r.due };
 }
 
 /**
@@ -139,6 +165,14 @@ export const isPaused = (cluster) => ['PAUSING', 'PAUSED', 'RESUMING'].includes(
 
 /** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {{word: string, tone: Tone}} r */
 export const isBroken = (r) => r.tone === 'bad' && !['Cluster paused', 'Unreachable', 'Unfinished'].includes(r.word);
+
+/**
+ * isSameAcceptance reports whether a registration was already being activated when the user saw it.
+ * Its approval in Azure and its activation then follow without another client's action.
+ * @param {import('./store.js').Seen} seen
+ * @param {import('./store.js').Connection | undefined} here
+ */
+export const isSameAcceptance = (seen, here) => seen.here?.state === 'PENDING' && seen.here.id === here?.id;
 
 /** obstacleOf returns why an endpoint could not be connected to its target now, or "". @param {Row} r */
 export function obstacleOf({ cluster, group, target, location }) {
@@ -183,7 +217,7 @@ export const repairable = (r) => isBroken(r) && r.connection === 'Pending' && Bo
 /** renewable reports whether an endpoint can be deleted and re-created. @param {Row} r */
 export const renewable = (r) => Boolean(r.provisioning) && !renewalObstacleOf(r);
 
-/** clusterName returns a cluster's display name. @param {string | undefined} id */
+/** clusterName returns a cluster's display name, or its ID if there is no such cluster now. @param {string | undefined} id */
 export function clusterName(id = '') {
   if (named !== store.snapshot) {
     named = store.snapshot;
@@ -201,7 +235,7 @@ const byOwner = 'by the cluster owner';
 /**
  * stateOf returns an endpoint's state, its group, and the reason. The server's verdict decides
  * whether the endpoint works. The other cases only name the state of an endpoint that does not.
- * @param {Omit<Row, 'word' | 'tone' | 'why' | 'text' | 'flawed'>} r
+ * @param {Omit<Row, 'word' | 'tone' | 'why' | 'flawed'>} r
  * @param {import('./store.js').Judgment | undefined} verdict
  * @returns {[string, Tone, string]}
  */
@@ -241,14 +275,29 @@ export const count = (list, tone) => list.filter((r) => r.tone === tone).length;
 /** matches reports whether a text contains every word of a filter. @param {string} text @param {string} filter */
 export const matches = (text, filter) => filter.toLowerCase().split(/\s+/).every((w) => text.includes(w));
 
+/** shortHostOf returns the first label of an endpoint's host name, or "". @param {Row} r */
+export const shortHostOf = (r) => r.here?.host.split('.')[0] || '';
+
 /**
- * shownBy reports whether the list's filter shows an endpoint. Resource IDs and host names share
- * most of their words, so they match only from their beginning.
+ * identifies reports whether a word is an ID of a row. IDs and host names consist of shared words and
+ * random letters, so a word does not match in their middle.
+ * @param {string} word
+ * @param {Row} r
+ */
+const identifies = (word, r) => word === r.cluster?.id || r.here?.host.startsWith(word) || shortHostOf(r).endsWith(`-${word}`)
+  || word.startsWith('/subscriptions/') && r.key.startsWith(word);
+
+/**
+ * shownBy reports whether the list's filter shows an endpoint. A word matches the text of the row, its
+ * cluster's heading or its owner.
  * @param {{only: string, text: string}} filter
  * @param {Row} r
  */
-export const shownBy = ({ only, text }, r) => (!only || r.tone === only) && text.toLowerCase().split(/\s+/).every((w) =>
-  r.text.includes(w) || w === r.cluster?.id || r.here?.host.startsWith(w) || w.startsWith('/subscriptions/') && r.key.startsWith(w));
+export function shownBy({ only, text }, r) {
+  if (only && r.tone !== only) return false;
+  const shows = text && [r.label, r.word, r.due ? '' : r.why, r.net, r.address, r.cluster?.displayName || others, r.owner].join(' ').toLowerCase();
+  return text.toLowerCase().split(/\s+/).every((word) => shows.includes(word) || identifies(word, r));
+}
 
 /** namesOf lists the first four names. @param {{name: string, label?: string}[]} list */
 export const namesOf = (list) => list.slice(0, 4).map((r) => r.label || r.name).join(', ') + (list.length > 4 ? ` and ${list.length - 4} more` : '');

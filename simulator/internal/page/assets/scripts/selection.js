@@ -1,10 +1,10 @@
 // Bulk actions on the selected endpoints, and the "Clean up" panel.
-import { html, useEffect } from '../preact-htm.js';
+import { html } from '../preact-htm.js';
 import { go, within } from './routing.js';
-import { act, jobs } from './jobs.js';
-import { Do, Head, Mark } from './components.js';
-import { selectableRows, selectRows } from './picks.js';
-import { now, say, useStore } from './store.js';
+import { act, discardJobs } from './jobs.js';
+import { Do, Head, Mark, pretty, Text } from './components.js';
+import { selectableRows, selectRows, useSelection } from './picks.js';
+import { now, useStore } from './store.js';
 import { actionLabels, endpoints, many, namesOf, renewable, repairable, shownBy } from './rows.js';
 import { loss } from './verdict.js';
 
@@ -13,16 +13,22 @@ import { loss } from './verdict.js';
  * @typedef {import('./routing.js').Address} Address
  */
 
+function closeSelection() {
+  selectRows([]);
+  go(within('endpoints'));
+}
+
+/** subjectOf returns the name of a single row, or else the count. @param {Row[]} rows */
+const subjectOf = (rows) => rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint');
+
 /** begin returns a handler that starts an action for the rows and closes the panel. @param {import('./store.js').Action} action @param {Row[]} rows */
 const begin = (action, rows) => async () => {
-  await act(action, rows);
-  selectRows([]);
-  if (jobs().some((job) => !job.error)) say(`Started ${actionLabels[action].toLowerCase()} ${rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint')}`, 'busy');
-  go(within('endpoints'));
+  await act(action, rows, `Started ${actionLabels[action].toLowerCase()} ${subjectOf(rows)}`);
+  closeSelection();
 };
 
 /** Removal is the delete button. @param {{rows: Row[], more?: unknown}} props */
-const Removal = ({ rows, more }) => html`<${Do} kind="main danger" more=${more} does=${begin('delete', rows)}>Delete ${rows.length === 1 ? rows[0].name : many(rows.length, 'endpoint')}<//>`;
+const Removal = ({ rows, more }) => html`<${Do} kind="main danger" more=${more} does=${begin('delete', rows)}>Delete ${subjectOf(rows)}<//>`;
 
 const cancel = () => html`<a class="button" href=${within('endpoints')}>Cancel</a>`;
 
@@ -32,6 +38,9 @@ const hiddenNote = (n) => n > 0 && html`<p class="cause">The filter hides ${many
 /** eligible report whether an action of the route can succeed for a row. @type {Record<string, (r: Row) => boolean>} */
 const eligible = { accept: (r) => r.tone === 'wait', repair: repairable, again: renewable };
 
+/** appliesTo reports whether the route's action covers a row. @param {string} what @param {Row} r */
+const appliesTo = (what, r) => what === 'discard' ? r.task?.error : !r.task && (eligible[what]?.(r) ?? true);
+
 /**
  * Selection offers actions for the selected rows that the filter shows. If the route names an action,
  * it asks to confirm that action.
@@ -39,11 +48,10 @@ const eligible = { accept: (r) => r.tone === 'wait', repair: repairable, again: 
  */
 export function Selection({ at }) {
   const { picked } = useStore(), what = at.parts[0] || '';
-  const selected = endpoints().filter((r) => picked.has(r.key) && !r.task && (eligible[what]?.(r) ?? true)), rows = selected.filter((r) => shownBy(at, r));
+  useSelection();
+  const selected = endpoints().filter((r) => picked.has(r.key) && appliesTo(what, r)), rows = selected.filter((r) => shownBy(at, r));
   const hidden = hiddenNote(selected.length - rows.length);
-  const one = rows.length === 1, them = one ? rows[0].name : many(rows.length, 'endpoint');
-  const renewed = rows.filter(renewable);
-  const anew = (/** @type {string} */ kind) => html`<${Do} kind=${kind} does=${begin('re-create', renewed)}>Re-create${kind && ` ${one ? them : renewed.length}`}<//>`;
+  const one = rows.length === 1, them = subjectOf(rows);
   const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.label}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
   const all = selectableRows(at);
   const selectAll = !what && all.length > rows.length && html`<button type="button" class="plain small" onClick=${() => selectRows(all)}>Select all ${all.length}</button>`;
@@ -58,11 +66,17 @@ export function Selection({ at }) {
       <${Do} kind="main" more=${cancel()} does=${begin('repair', rows)}>Repair ${them}<//>${list}`;
   }
   if (what === 'again') {
-    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${loss(rows)}</p>${hidden}
-      <div class="group-buttons">${anew('main')}${cancel()}</div>${list}`;
+    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${rows.some((r) => r.here?.host) && (one ? 'Its host name changes.' : 'Their host names change.')} ${loss(rows)}</p>${hidden}
+      <${Do} kind="main" more=${cancel()} does=${begin('re-create', rows)}>Re-create ${them}<//>${list}`;
   }
+  if (what === 'discard') {
+    return html`${head}<h2 class="verdict">Discard the settings of ${them}?</h2><p class="cause">This tab may have the only copy of the tags, owner, static IP address and DNS settings. Without them, you cannot retry the re-creation.</p>${hidden}
+      <${Do} kind="main danger" more=${cancel()} does=${() => { discardJobs(rows); closeSelection(); }} done=${`Discarded the settings of ${namesOf(rows)}`}>Discard settings<//>
+      ${rows.map((r) => html`<${Text} key=${r.key} label=${`Settings of ${r.label}`} text=${pretty(r.task?.definition)}/>`)}`;
+  }
+  const anew = !what && rows.some(renewable) && html`<a class="button" href=${within('selected', ['again'])}>Re-create…</a>`;
   return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${hidden}
-    <${Removal} rows=${rows} more=${what || !renewed.length ? cancel() : anew('')}/>${list}`;
+    <${Removal} rows=${rows} more=${anew || cancel()}/>${list}`;
 }
 
 const hour = 36e5;
@@ -78,10 +92,8 @@ const forgotten = [
 export function CleanUp({ at }) {
   const { picked } = useStore(), all = endpoints().filter((r) => shownBy(at, r)), rows = all.filter((r) => picked.has(r.key) && !r.task);
   const categories = forgotten.map(([, fits]) => all.filter((r) => fits(r) && !r.task));
-  useEffect(() => {
-    const unused = categories.slice(0, -1).flat(); // the last category may still serve clients, so it never joins the others unasked
-    selectRows(unused.length ? unused : categories.flat());
-  }, []);
+  const unused = categories.slice(0, -1).flat(); // the last category may still serve clients, so it never joins the others unasked
+  useSelection(unused.length ? unused : categories.flat());
   return html`<${Head} back=${within('endpoints')}>Clean up<//>
     <h2 class="verdict">${rows.length ? `Delete ${many(rows.length, 'endpoint')}?` : 'No endpoints selected'}</h2>
     <p class="cause">${rows.length ? html`${loss(rows)} The ${rows.length === 1 ? 'endpoint' : 'endpoints'} will be deleted from Azure and TiDB Cloud.` : 'Choose a category below, or select endpoints in the list.'}</p>${hiddenNote(endpoints().length - all.length)}

@@ -38,7 +38,7 @@ export const store = {
   wasReset: false, // a reset or a load replaced the previous state, not a restart of the server
   snapshot: /** @type {Snapshot | null} */ (null),
   verdicts: /** @type {Record<string, Judgment | undefined>} */ ({}), // by lower-case endpoint ID
-  times: /** @type {Map<string, {createdAt: string, dueAt?: string}>} */ (new Map()), // by lower-case endpoint ID
+  times: /** @type {Map<string, {createdAt: string, dueAt?: string, tags?: Record<string, string>, description?: string}>} */ (new Map()), // by lower-case endpoint ID
   entries: /** @type {Entry[]} */ ([]),
   faults: /** @type {Faults} */ ({ faults: [], failures: [] }),
   routes: /** @type {string[]} */ ([]),

@@ -1,0 +1,85 @@
+package browser
+
+import (
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// unregister deletes an endpoint's registration in TiDB Cloud, and waits until it is gone.
+func (w *world) unregister(name string) {
+	w.Helper()
+	c := w.registration(name)
+	w.send("DELETE", "/v1beta1/clusters/"+c.ClusterID+"/tidbNodeGroups/"+c.NodeGroupID+"/privateEndpointConnections/"+c.ID, "null")
+	w.settle()
+}
+
+// TestAnotherClientIsFaster holds one request of the tab while another client makes the same change.
+func TestAnotherClientIsFaster(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	const (
+		planning      = `url.endsWith('/snapshot')`
+		unregistering = deletes + ` && init.body.includes('/v1beta1')`
+		accepting     = `init?.body?.includes('"POST"')`
+	)
+	unregister := func(w *world) { w.unregister("pe") }
+	remove := func(w *world) {
+		w.deletes("pe")
+		w.unregister("pe")
+	}
+	accept := func(w *world) { w.accept("pe", w.cluster, w.address("pe")) }
+	for name, test := range map[string]struct {
+		state               simulator.EndpointState
+		panel, button, held string
+		other               func(*world)
+		message, status     string
+	}{
+		"clean up, before the plan":     {simulator.EndpointStateRejected, "#/clean", "Delete pe", planning, remove, "pe was already deleted.", ""},
+		"clean up, during the request":  {simulator.EndpointStateGone, "#/clean", "Delete pe", unregistering, unregister, "pe was already deleted.", ""},
+		"re-create, before the plan":    {simulator.EndpointStateRejected, "#/endpoints/pe", "Delete and re-create", planning, remove, "pe was already deleted.", ""},
+		"re-create, during the request": {simulator.EndpointStateWrongAddress, "#/endpoints/pe", "Delete and re-create", unregistering, unregister, "Re-created pe.", "ACTIVE"},
+		"re-create, during acceptance":  {simulator.EndpointStateRejected, "#/endpoints/pe", "Delete and re-create", accepting, accept, "Re-created pe.", "ACTIVE"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			w.add(test.state, "pe")
+			b := open(t, w.page(test.panel))
+			shown, release := b.recordMessages(), b.hold(test.held)
+			b.click(test.button)
+			b.settleUntil(w, `window.held.length`)
+			test.other(w)
+			if test.held == planning {
+				b.sees("No endpoints yet")
+			}
+			release()
+			b.settleUntil(w, `messages.has(`+quoted(test.message)+`) || document.querySelector('.message .bad')`)
+			shown(test.message)
+			if got := w.status("pe"); got != test.status {
+				t.Errorf("the registration is %q, want %q", got, test.status)
+			}
+			b.quiet()
+		})
+	}
+}
+
+// TestRecreationContinuesWithAnotherTabsEndpoint hides from the tab that the old endpoint was ever missing.
+func TestRecreationContinuesWithAnotherTabsEndpoint(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.connect("pe", w.cluster, "10.0.0.99")
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.until(firstJob + `.steps[0] === 'WaitForEndpoint'`)
+	shown, release := b.recordMessages(), b.hold(`url.endsWith('/snapshot')`)
+	w.post("clock/advance", `{"duration":"1ms"}`)
+	b.until(`window.held.length`)
+	w.unregister("pe")
+	w.create("pe", w.cluster.ServiceID)
+	release()
+	b.settleUntil(w, isIdle)
+	shown("Re-created pe.")
+	w.wantDeleted("pe")
+	b.quiet()
+}

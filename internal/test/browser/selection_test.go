@@ -1,0 +1,129 @@
+package browser
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// checked lists the selected rows.
+const checked = `[...document.querySelectorAll('.rows tbody input:checked')].map(e => e.ariaLabel.replace('Select ', '')).sort().join()`
+
+func TestFilterMatchesWhatARowShowsAndItsOwner(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.post("commands/AddResourceGroup", `{"name":"hidden","location":"eastus2"}`)
+	w.add(simulator.EndpointStateActive, "worker", "db")
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"db","subnetId":%q,"resourceGroup":"hidden"}`, w.subnet))
+	for name, tag := range map[string]string{"api": "Portal/team-a", "cart": "shop"} {
+		w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":%q,"subnetId":%q,"resourceGroup":"hidden","tags":{%q:%q,"cost":"sales"}}`,
+			name, w.subnet, strings.ToUpper(ownertag.Fleet), tag))
+	}
+	shortHost, _, _ := strings.Cut(w.registration("worker").Host, ".")
+	b := open(t, w.page(""))
+	for text, want := range map[string]string{
+		"work":                                   "db (network),worker",
+		"hidden":                                 "db (hidden)",
+		"working":                                "",
+		"portal/team-a":                          "api",
+		"fleetfile/shop":                         "cart",
+		"shop active":                            "cart",
+		"sales":                                  "",
+		shortHost:                                "worker",
+		strings.TrimPrefix(shortHost, "worker-"): "worker",
+	} {
+		b.load(w.page("#/endpoints?text=" + url.QueryEscape(text)))
+		b.until(heading)
+		var got string
+		if b.eval(names+`.sort().join()`, &got); got != want {
+			t.Errorf("the filter %q finds %q, want %q", text, got, want)
+		}
+	}
+	b.load(w.page("#/endpoints?text=nobody"))
+	b.sees("host, cluster or owner.")
+	b.review("no-match")
+	b.quiet()
+}
+
+func TestUnfinishedRecreationKeepsMatchingItsOwner(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"pe","subnetId":%q,"state":"Rejected","tags":{%q:"shop"}}`, w.subnet, ownertag.Fleet))
+	w.post("faults", `{"method":"PUT","status":409}`)
+	b := open(t, w.page("#/endpoints/pe?text=shop"))
+	b.click("Delete and re-create")
+	b.settleUntil(w, isUnfinished)
+	b.sees("deleted in Azure")
+	b.until(names + `.join() === 'pe'`)
+	b.quiet()
+}
+
+func TestSelectedEndpointIsDeletedAfterItsActivation(t *testing.T) {
+	t.Parallel()
+	for name, afterTheClick := range map[string]bool{"before the click": false, "after the click": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			onBothServers(t, func(t *testing.T, w *world) {
+				w.connect("neighbor", w.cluster, "")
+				w.create("pe", w.cluster.ServiceID)
+				w.settle()
+				w.accept("pe", w.cluster, w.address("pe"))
+				b := open(t, w.page("#/endpoints/pe"))
+				b.verdict("pe is being activated")
+				b.click("Delete…")
+				b.verdict("Delete pe?")
+				shown := b.recordMessages()
+				if afterTheClick {
+					release := b.hold(`url.endsWith('/snapshot')`)
+					b.click("Delete pe")
+					b.until(`window.held.length`)
+					w.settle()
+					release()
+				} else {
+					w.settle()
+					b.sees("Clients will lose access")
+					b.click("Delete pe")
+				}
+				b.wantRemaining(w, "neighbor")
+				shown("Deleted pe.")
+				if got := w.status("pe"); got != "" {
+					t.Errorf("the registration is still %s", got)
+				}
+				b.quiet()
+			})
+		})
+	}
+}
+
+func TestBackRestoresTheSelection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateRejected, "a-db", "b-db", "c-db")
+	b := open(t, w.page(""))
+	lookAtARow := func() {
+		b.click("a-db")
+		b.verdict("Clients cannot connect through a-db")
+		b.until(checked + ` === ''`)
+		b.eval(`history.back()`, nil)
+	}
+	b.click("Select a-db")
+	b.click("Select b-db")
+	b.verdict("2 endpoints selected")
+	lookAtARow()
+	b.verdict("2 endpoints selected")
+	b.until(checked + ` === 'a-db,b-db'`)
+
+	b.click("Close")
+	b.click("Clean up…")
+	b.verdict("Delete 3 endpoints?")
+	b.click("Select b-db")
+	b.verdict("Delete 2 endpoints?")
+	lookAtARow()
+	b.verdict("Delete 2 endpoints?")
+	b.until(checked + ` === 'a-db,c-db'`)
+	b.quiet()
+}
