@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
@@ -13,7 +14,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 )
 
+// renewKey marks the context of a request whose token was rejected. Its value is an *atomic.Bool for [takeRenewal].
 type renewKey struct{}
+
+// takeRenewal reports whether a request needs a new token. It does so only once, so that retries use that token.
+func takeRenewal(ctx context.Context) bool {
+	taken, ok := ctx.Value(renewKey{}).(*atomic.Bool)
+	return ok && !taken.Swap(true)
+}
 
 // renewPolicy retries a request once with a new token after a 401 response, because the token may
 // have expired or been revoked. It must come before the policy that adds the token.
@@ -28,7 +36,7 @@ func (renewPolicy) Do(req *policy.Request) (*http.Response, error) {
 	if err := req.RewindBody(); err != nil {
 		return resp, err
 	}
-	return req.Clone(context.WithValue(req.Raw().Context(), renewKey{}, true)).Next()
+	return req.Clone(context.WithValue(req.Raw().Context(), renewKey{}, new(atomic.Bool))).Next()
 }
 
 // renewableCredential bypasses the token cache when renewPolicy requests it, and applies a timeout
