@@ -1,0 +1,46 @@
+package pipeline
+
+import "net/http"
+
+// goTransport is http.DefaultTransport before a test or the application replaces it.
+var goTransport, _ = http.DefaultTransport.(*http.Transport)
+
+// liveClient is an *http.Client with another CheckRedirect. A test can put a mock into that client or into
+// http.DefaultTransport at any time, so liveClient reads both for each request, as net/http does. With a copy,
+// the test's requests would reach the real clouds.
+type liveClient struct {
+	client        *http.Client
+	checkRedirect func(next *http.Request, via []*http.Request) error
+	shared        *http.Transport // the shared transport when the client was passed, which may be rebuilt later
+}
+
+func newLiveClient(client *http.Client, checkRedirect func(next *http.Request, via []*http.Request) error) liveClient {
+	_, transport := lastShared()
+	return liveClient{client, checkRedirect, transport}
+}
+
+// Do implements policy.Transporter.
+func (c liveClient) Do(req *http.Request) (*http.Response, error) {
+	client := *c.client
+	client.CheckRedirect = c.checkRedirect
+	if _, borrows := client.Transport.(borrowed); borrows || client.Transport == c.shared {
+		client.Transport = followDefault(client.Transport)
+	}
+	return client.Do(req)
+}
+
+// followDefault returns the transport that now stands for an earlier result of [SharedRoundTripper]. The end of
+// a mock changes nothing, so that a client that was created for a test stays off the real clouds.
+func followDefault(earlier http.RoundTripper) http.RoundTripper {
+	current, plain := http.DefaultTransport.(*http.Transport)
+	switch {
+	case !plain:
+		return http.DefaultTransport
+	case current == goTransport:
+		return earlier
+	}
+	if base, transport := lastShared(); base == current {
+		return transport // without reading the CA file again
+	}
+	return SharedRoundTripper()
+}
