@@ -25,17 +25,20 @@ func (r dryRun) planWithLimits(ctx context.Context) (p planned, err error) {
 	if p.Plan, err = r.plan(ctx); err != nil {
 		return p, err
 	}
+	hints, cancel := hintContext(ctx)
+	defer cancel()
 	if p.Plan.addsEndpoint() {
-		subnet := r.subnet(ctx)
+		subnet := r.subnet(hints)
 		p.subnet, p.network = subnetCapacity(subnet), networkCapacity(subnet)
 	}
 	p.groups = r.groupsAfter(p.Plan)
 	wanted := p.Spec.ApplicationSecurityGroupIDs
 	if p.named = model.Missing(wanted, model.Missing(wanted, p.groups)); len(p.named) > 0 {
-		p.Plan.Warnings = append(p.Plan.Warnings, policyWarning(r.subnet(ctx))...)
-		p.neighbors = r.neighbors(ctx)
+		p.Plan.Warnings = append(p.Plan.Warnings, policyWarning(r.subnet(hints))...)
+		p.neighbors = r.neighbors(hints)
 	}
-	return p, nil
+	p.Plan, err = r.inTime(ctx, p.Plan)
+	return p, err
 }
 
 // demand adds up what the plans of one call need. It holds back each plan that may exceed a limit until the
