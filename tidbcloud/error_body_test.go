@@ -39,6 +39,7 @@ func TestRealErrorBodies(t *testing.T) {
 		{400, `"message":"cluster 49900004 is too large"`, "", failure.CodeInvalidArgument, false, "fix the reported problem"},
 		{401, serving(`"49900001"`), "49900001", failure.CodeAuthenticationFailed, false, "public and private keys"},
 		{403, serving(`"49900003"`), "49900003", failure.CodePermissionDenied, false, "Project Owner"},
+		{403, `"message":"m"`, "", failure.CodePermissionDenied, false, "from an IP address that the key's allow list permits"},
 		{400, serving(`"49900007"`), "49900007", failure.CodeRateLimited, true, "wait a minute"},
 		{409, serving(`""`), "", failure.CodeAlreadyExists, false, "already exists"},
 		{402, serving(`""`), "", failure.CodeRequestRejected, false, "billing"},

@@ -44,6 +44,35 @@ func TestEmptyValuesAreRejected(t *testing.T) {
 	}
 }
 
+// A new flag must reject a second value, be repeatable, or be listed here.
+func TestSecondValuesAreRejected(t *testing.T) {
+	t.Parallel()
+	// An alias can set these flags, and its user can override them. None selects among a cloud's resources.
+	overridable := []string{
+		"profile", "simulator", "scenario", "output", "format", "message", "since", "user", "database",
+		"ca", "trust-store", "password-file", "trust-store-password-file",
+	}
+	for _, c := range commands() {
+		if c.HasSubCommands() || builtIn(c) {
+			continue
+		}
+		check := func(f *pflag.Flag) {
+			if slices.Contains(overridable, f.Name) || slices.Contains([]string{"bool", "int", "duration", "stringArray"}, f.Value.Type()) {
+				return
+			}
+			line := append(strings.Fields(c.CommandPath())[1:], "--simulator", "--"+f.Name, "a", "--"+f.Name)
+			if r := invoke(t, nil, "", append(line, "b")...); r.code != exit.Usage || !strings.Contains(r.log, "run the command once for each") {
+				t.Errorf("%v b: %+v", line, r)
+			}
+			if r := invoke(t, nil, "", append(line, "a", "--help")...); r.code != exit.Done {
+				t.Errorf("%v a: %+v", line, r)
+			}
+		}
+		c.LocalFlags().VisitAll(check)
+		c.InheritedFlags().VisitAll(check)
+	}
+}
+
 func TestEmptyOptionalValuesAreIgnored(t *testing.T) {
 	t.Parallel()
 	for line, flags := range map[string][]string{

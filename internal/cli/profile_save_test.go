@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"strings"
 	"sync"
@@ -46,6 +47,29 @@ func TestConcurrentConfigCommandsKeepEverySetting(t *testing.T) {
 			if r := withProfiles(t, file, "config get cluster --profile "+profile); codes[i] != exit.Done || r.code != exit.Done {
 				t.Fatalf("config set exited with code %d, and config get with code %d: %s", codes[i], r.code, r.log)
 			}
+		}
+	}
+}
+
+func TestConfigChangesNoOtherProfile(t *testing.T) {
+	t.Parallel()
+	const merged = "test: &test\n  resource-group: network\nprod:\n  <<: *test\n  subnet: prod/default\n"
+	const aliased = "test:\n  resource-group: &group network\nprod:\n  resource-group: *group\n"
+	for name, test := range map[string]struct{ before, line, after string }{
+		"set a merged setting":     {merged, "config set resource-group scratch --profile test", ""},
+		"unset a merged setting":   {merged, "config unset resource-group --profile test", ""},
+		"add to a merged profile":  {merged, "config set cluster 2 --profile test", ""},
+		"set an anchored value":    {aliased, "config set resource-group scratch --profile test", ""},
+		"unset an anchored value":  {aliased, "config unset resource-group --profile test", ""},
+		"add to an aliased one":    {"test: &test\n  subnet: a/b\nprod: *test\n", "config set cluster 2 --profile test", ""},
+		"override a merged value":  {merged, "config set resource-group live --profile prod", merged + "  resource-group: live\n"},
+		"add what others override": {merged, "config set subnet test/default --profile test", strings.Replace(merged, "network\n", "network\n  subnet: test/default\n", 1)},
+	} {
+		file := writeProfiles(t, test.before)
+		r := withProfiles(t, file, test.line)
+		rejected := r.code == exit.Failed && strings.Contains(r.log, "shared through a YAML anchor")
+		if after, err := os.ReadFile(file); rejected != (test.after == "") || err != nil || string(after) != cmp.Or(test.after, test.before) {
+			t.Errorf("%s: the file contains %q: %v, %+v", name, after, err, r)
 		}
 	}
 }

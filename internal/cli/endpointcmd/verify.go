@@ -32,7 +32,7 @@ type verifyOptions struct {
 func (o *verifyOptions) register(a *base.App, flags *pflag.FlagSet) {
 	base.NameFlags(&o.names, flags)
 	a.NoAzureFlag(flags)
-	flags.StringVar(&o.ip, "ip", "", "Private IPv4 `address` that the endpoint must have (required with --no-azure)")
+	base.PastedVar(flags, &o.ip, "ip", "Private IPv4 `address` that the endpoint must have (required with --no-azure)")
 }
 
 // checkIP validates --ip and removes what pasting has added.

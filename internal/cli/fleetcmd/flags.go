@@ -67,8 +67,7 @@ func (o *options) load(a *base.App) (*fleetdoc.File, error) {
 	return file, problem.InArgument("--file "+o.file.path, o.CheckFile(file))
 }
 
-// fileFlag is the value of --file. Unlike other flags, it rejects a second value, because kubectl users expect
-// both files to apply.
+// fileFlag is the value of --file. It rejects a second value, because kubectl users expect both files to apply.
 type fileFlag struct{ path string }
 
 func (f *fileFlag) String() string { return f.path }

@@ -46,7 +46,7 @@ func TestExisting(t *testing.T) {
 		},
 		"another node group": {
 			situation{endpoints: have(atOtherNodeGroup("a"))},
-			fails("add --node-group"),
+			fails("select it with --node-group"),
 		},
 		"TiDB Cloud is unavailable": {
 			situation{fault: unavailable("privateEndpointConnections")},

@@ -49,7 +49,7 @@ func findRegistration(ctx context.Context, s *session.Session, n locate.Names, t
 	others, err := s.InOtherNodeGroups(ctx, found.Service.NodeGroup)
 	for _, c := range others {
 		if strings.EqualFold(failure.LastSegment(c.EndpointID), failure.Pasted(text)) || strings.EqualFold(c.EndpointID, spec.EndpointID.String()) {
-			return found, problem.Usagef("%s is in another node group of the cluster; add --node-group %s", c.EndpointID, c.TidbNodeGroupID)
+			return found, problem.Usagef("%s is in another node group of the cluster; select it with --node-group %s", c.EndpointID, c.TidbNodeGroupID)
 		}
 	}
 	if err != nil && wholeCluster {

@@ -17,11 +17,11 @@ func TestUnregistrationInDoubt(t *testing.T) {
 	}{
 		"name at another node group": {
 			situation{endpoints: have(atOtherNodeGroup("a"))},
-			fails("add --node-group"),
+			fails("select it with --node-group"),
 		},
 		"resource ID at another node group": {
 			situation{endpoints: have(atOtherNodeGroup("a")), argument: "ID_A"},
-			fails("add --node-group"),
+			fails("select it with --node-group"),
 		},
 		"match in the overridden resource group": {
 			situation{endpoints: have(working("network"), working("a")), defaults: subnetAndGroupA},
