@@ -76,6 +76,7 @@ func TestImpossibleSetOwnerWritesNothing(t *testing.T) {
 		"deleted":       {shop, "Active", handover{shop, ""}, remove, endpoint.ErrNotFound, "no such private endpoint"},
 		"equal owners":  {shop, "Active", handover{shop, strings.ToUpper(shop)}, nil, endpoint.ErrInvalidArgument, "two different owners"},
 		"invalid owner": {shop, "Active", handover{shop, "finance"}, nil, endpoint.ErrInvalidArgument, "PROGRAM/NAME"},
+		"nobody":        {shop, "Active", handover{shop, "nobody"}, nil, endpoint.ErrInvalidArgument, "leave it empty"},
 		"successor": {shop, "Active", handover{shop, payments}, func(t *testing.T, w *fixture.Clouds) {
 			remove(t, w)
 			w.Connect(t)

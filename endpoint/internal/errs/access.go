@@ -24,7 +24,7 @@ func OrWithoutAzure(err error) error {
 	}
 	return Edited(err, func(e *failure.Error) {
 		failure.Advise(e, failure.AdviceOf(e.Remedy, e.Advice)+
-			"[. To list, accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]")
+			"[. To accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]")
 	})
 }
 

@@ -139,3 +139,17 @@ func TestNewMemberWithDeniedTagsIsReadyIfItWorks(t *testing.T) {
 		})
 	}
 }
+
+func TestThrottledAdoptionHidesNoRejectedConnection(t *testing.T) {
+	t.Parallel()
+	withConnectedMember(t, "throttled", func(t *testing.T, f *taggedFleet) {
+		f.Spec.Owner, f.Spec.Adopt = "portal/payments", true
+		fixture.Check(t, f.Sim.RejectConnection(f.Spec.ID().String(), ""))
+		f.changeTags(t, simulator.Fault{Method: http.MethodPut, Status: 429, RetryAfter: time.Minute, Times: -1})
+		step, err := f.Client.StepFleet(t.Context(), f.fleet, nil)
+		fixture.Check(t, err)
+		if m := f.fleet.Members()[0]; m.Ready || m.Action != endpoint.ActionUpdateTags || step.PresumedReady != 0 {
+			t.Errorf("got Ready %t, %d presumed ready and the action %s, want an update that is not ready", m.Ready, step.PresumedReady, m.Action)
+		}
+	})
+}

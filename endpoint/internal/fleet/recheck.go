@@ -129,7 +129,7 @@ func (m *member) notice(now time.Time) {
 	switch {
 	case !m.Ready:
 	case m.err != nil || !m.Started() || m.State().ReadFailed(): // nothing is confirmed
-	case m.Action().Info().WhileReady:
+	case m.Action().Info().WhileReady && !m.updatesBrokenEndpoint():
 	case m.State().Begun.Has(model.ActionUpdateTags) && m.Situation().Verdict(m.Spec()).Ready: // only waiting for its tags
 	default:
 		m.Ready, m.Lost = false, now

@@ -16,41 +16,49 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// selectOwner narrows the entries to the owner's endpoints, and adds those that TiDB Cloud does not list. It keeps the
+// selectOwner narrows the entries to the owner's endpoints, and adds those that only Azure's list shows. It keeps the
 // entries that could not be checked, so that the caller can report them.
 func (l *lister) selectOwner(ctx context.Context) {
 	// A leftover registration can have the ID of another service's endpoint.
 	l.entries = slices.DeleteFunc(l.entries, func(e Entry) bool { return e.Endpoint.State() == model.StateOtherService })
-	listed := map[string]Entry{}
+	registered := map[string]Entry{}
 	for _, e := range l.entries {
-		listed[inventory.Key(e.Endpoint.ID)] = e
+		registered[inventory.Key(e.Endpoint.ID)] = e
 	}
 	l.entries = slices.DeleteFunc(l.entries, l.lacksOwner)
 	if len(l.problems) > 0 {
 		return // an incomplete list does not show what TiDB Cloud lacks
 	}
-	var added []Entry
-	var unlisted []inventory.Instance
+	var disputed []Entry
+	var unregistered []inventory.Instance
 	for _, owned := range l.listOwned(ctx) {
-		switch e, ok := listed[inventory.Key(owned.ID)]; {
+		switch e, ok := registered[inventory.Key(owned.ID)]; {
 		case !ok:
-			unlisted = append(unlisted, owned)
-		case l.lacksOwner(e): // one of the two reads was wrong
-			added = append(added, e)
+			unregistered = append(unregistered, owned)
+		case l.lacksOwner(e):
+			disputed = append(disputed, e)
 		}
 	}
-	added = append(added, l.entriesFor(ctx, l.byTaggedGroup(unlisted))...)
-	l.addAzure(ctx, added)
-	for _, e := range added {
+	disputed = append(disputed, l.addOwned(ctx, l.entriesFor(ctx, l.byTaggedGroup(unregistered)))...)
+	l.addOwned(ctx, disputed) // Azure's list or a later read was wrong, so a third read decides
+}
+
+// addOwned reads the candidates in Azure, and adds the owner's endpoints. It returns the candidates that lack the owner.
+func (l *lister) addOwned(ctx context.Context, candidates []Entry) (others []Entry) {
+	l.addAzure(ctx, candidates)
+	for _, e := range candidates {
 		read, service := e.Endpoint.Snapshot(), e.Endpoint.Service.Snapshot()
-		if l.lacksOwner(e) || model.TargetsOther(read.ServiceID, service) { // tags can be copied
-			continue
-		}
-		if e.Err == nil {
+		switch {
+		case e.Err != nil:
+			l.entries = append(l.entries, e)
+		case l.lacksOwner(e):
+			others = append(others, e)
+		case !model.TargetsOther(read.ServiceID, service): // otherwise its tags were copied
 			e.fail(requireService(read, service))
+			l.entries = append(l.entries, e)
 		}
-		l.entries = append(l.entries, e)
 	}
+	return others
 }
 
 // lacksOwner reports whether Azure has shown that an entry's endpoint is missing, or that it is not the owner's.
@@ -83,15 +91,15 @@ func (l *lister) byTaggedGroup(endpoints []inventory.Instance) map[model.NodeGro
 }
 
 // entriesFor reads the services of the node groups, and returns an entry for each endpoint of a selected node group.
-func (l *lister) entriesFor(ctx context.Context, unlisted map[model.NodeGroupID][]privatelink.PrivateEndpointID) (entries []Entry) {
-	groups := slices.SortedFunc(maps.Keys(unlisted), func(a, b model.NodeGroupID) int { return cmp.Compare(a.String(), b.String()) })
+func (l *lister) entriesFor(ctx context.Context, tagged map[model.NodeGroupID][]privatelink.PrivateEndpointID) (entries []Entry) {
+	groups := slices.SortedFunc(maps.Keys(tagged), func(a, b model.NodeGroupID) int { return cmp.Compare(a.String(), b.String()) })
 	inventory.InTurn(ctx, len(groups), func(ctx context.Context, i int) error { return l.findService(ctx, groups[i]) })
 	for _, group := range groups {
 		read := l.services[group]
 		if wanted := l.options.NodeGroupID; read.err == nil && wanted != "" && wanted != read.service.Group.ID {
 			continue
 		}
-		for _, id := range unlisted[group] {
+		for _, id := range tagged[group] {
 			entry := Entry{Endpoint: read.service.NewEndpoint(id)}
 			entry.fail(read.err)
 			entries = append(entries, entry)
@@ -110,7 +118,8 @@ func (l *lister) findService(ctx context.Context, group model.NodeGroupID) error
 	if err != nil {
 		service = l.client.MissingService(group)
 	}
-	if errors.Is(err, failure.ErrNotFound) {
+	justRead := group.ID == "" && len(l.options.ClusterIDs) > 0 // a selected cluster was found, and has a default node group
+	if errors.Is(err, failure.ErrNotFound) && !justRead {
 		err = nil
 	}
 	l.slowest.record(start, err)
