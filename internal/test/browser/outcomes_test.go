@@ -130,3 +130,31 @@ func TestCustomFaultWithAnInvalidPath(t *testing.T) {
 	b.lacks(`"method"`)
 	b.review("invalid-path")
 }
+
+func TestZoneGroupIsNotMistakenForItsEndpoint(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.agent = "curl/8.0"
+	w.create("orders", w.cluster.ServiceID)
+	resourceGroup, _, _ := strings.Cut(w.subnet, "/providers/")
+	zone := resourceGroup + "/providers/Microsoft.Network/privateDnsZones/db.example.com"
+	zoneGroup := w.endpointID("orders") + "/privateDnsZoneGroups/default?api-version=2025-09-01"
+	w.send("PUT", zone+"?api-version=2024-06-01", `{"location":"global"}`)
+	w.settle()
+	w.send("PUT", zoneGroup, fmt.Sprintf(`{"properties":{"privateDnsZoneConfigs":[{"name":"c","properties":{"privateDnsZoneId":%q}}]}}`, zone))
+	w.settle()
+	w.send("DELETE", zoneGroup, "null")
+	w.settle()
+	w.send("DELETE", zoneGroup, "null")
+	b := open(t, w.page("#/timeline?text=orders"))
+	b.wantSentences(`created orders in vnet/default: 201
+created default (DNS zone group of orders): 201
+deleted default (DNS zone group of orders): 202
+did not find default (DNS zone group of orders): 204`)
+	b.sees("marked DNS zone group default as deleted")
+
+	b.load(w.page("#/endpoints/orders"))
+	b.until(panelLog)
+	b.wantText(panelLog, "TiDB Cloud discovered it\nAzure provisioned it at 10.0.0.4\ncurl created it in vnet/default")
+	b.quiet()
+}
