@@ -22,10 +22,8 @@ func OrWithoutAzure(err error) error {
 	if !NoRole(err) && !UnknownSubscription(err) {
 		return err
 	}
-	return Edited(err, func(e *failure.Error) {
-		failure.Advise(e, failure.AdviceOf(e.Remedy, e.Advice)+
-			"[. To accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]")
-	})
+	const offer = "[. To accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]"
+	return Edited(err, func(e *failure.Error) { e.Remedy, e.Advice = failure.Worded(failure.AdviceOf(e.Remedy, e.Advice) + offer) })
 }
 
 // KeyDenied reports whether TiDB Cloud denied a request with its code for a project that the API key may not
