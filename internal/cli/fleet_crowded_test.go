@@ -14,7 +14,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// TestCrowdedFleetFigures measures the table in docs/project/benchmarks.md.
+// TestCrowdedFleetFigures limits the cost of our endpoints beside many unrelated network interfaces.
 func TestCrowdedFleetFigures(t *testing.T) {
 	testsize.SkipUnlessAllCases(t)
 	ran, total := 0, 0
