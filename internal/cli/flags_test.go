@@ -115,3 +115,15 @@ func TestWideIsATableEverywhere(t *testing.T) {
 		}
 	}
 }
+
+// A blank value is a damaged one. Ignoring it would skip the comparison that the flag asks for.
+func TestBlankIPAddressIsRejected(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"connect orders", "plan orders", "accept forgotten"} {
+		for _, value := range []string{" ", "\r", `""`} {
+			if r := invoke(t, nil, "", append(strings.Fields(line), "--simulator", "--ip", value)...); r.code != exit.Usage || !strings.Contains(r.log, "IPv4") {
+				t.Errorf("%s --ip %q: got exit code %d and %q", line, value, r.code, r.log)
+			}
+		}
+	}
+}
