@@ -87,6 +87,8 @@ func TestPlanWarnsOfARoleThatItCouldNotCheck(t *testing.T) {
 		"lasting outage": {simulator.Fault{Status: http.StatusServiceUnavailable, Times: -1}, true},
 		"server error":   {simulator.Fault{Status: http.StatusInternalServerError, Times: -1}, true},
 		"not offered":    {simulator.Fault{Status: http.StatusNotImplemented, Times: -1}, true},
+		"unknown denial": {simulator.Fault{Status: http.StatusForbidden, Body: `{"code":403,"message":"denied"}`, Times: -1}, true},
+		"invalid value":  {simulator.Fault{Status: http.StatusBadRequest, Times: -1}, false},
 		"no response":    {simulator.Fault{Kind: simulator.FaultKindResetBefore, Delay: -1, Times: -1}, true},
 	} {
 		for call, plan := range creationPlans {
