@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/fleet"
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/effects"
 )
 
 // DisconnectAllOptions are the optional settings of [Client.DisconnectAll].

@@ -11,8 +11,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // wantObject returns a context with [pipeline.Call].WantsObject.

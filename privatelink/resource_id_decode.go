@@ -3,7 +3,7 @@ package privatelink
 import (
 	"encoding/json"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // The ID types have no MarshalText method, because it would change their stored encoding.

@@ -3,7 +3,7 @@ package privatelink
 import (
 	"cmp"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // In these remedies, a word follows every command. Callers append sentences to a remedy, and users would

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // This file words the error of DefaultAzureCredential if a workload identity is incomplete. When AKS creates a pod

@@ -6,8 +6,8 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // Subnet is a snapshot of the properties of a subnet that decide whether a private endpoint

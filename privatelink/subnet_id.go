@@ -3,7 +3,7 @@ package privatelink
 import (
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 const subnetType = "Microsoft.Network/virtualNetworks/subnets"

@@ -11,7 +11,7 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/secret"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/secret"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/entra"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/tidbcloud"
 	"github.com/tidb-azure/tidbprivatelink/simulator/internal/world"

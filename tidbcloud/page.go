@@ -9,7 +9,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/pages"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pages"
 )
 
 // listing holds what a pager needs: the request for the first page, and a function that

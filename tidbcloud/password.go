@@ -1,6 +1,6 @@
 package tidbcloud
 
-import "github.com/tidb-azure/tidbprivatelink/internal/secret"
+import "github.com/tidb-azure/tidbprivatelink/internal/common/secret"
 
 // Password is a secret: a string whose methods String, GoString, Format, MarshalText and
 // LogValue give "REDACTED", or nothing if it is empty, so that printing, logging and

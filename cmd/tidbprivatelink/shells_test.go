@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/shell"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/shell"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testshell"
 )
 

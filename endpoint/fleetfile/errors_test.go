@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/fleetfile"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 

@@ -12,7 +12,7 @@ import (
 // shared are the types that several public packages have in common under names of their
 // own. The comment of such a name stands in for the fields and methods, which no
 // documentation shows.
-var shared = []string{"internal/failure.Error", "internal/secret.Text"}
+var shared = []string{"internal/plumbing/failure.Error", "internal/common/secret.Text"}
 
 // TestAliasesCanBeRead checks that the documentation of every exported type shows what it
 // holds: no alias leads to a struct of an internal package, and the comments of aliases

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/exit"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/race"
 	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testsize"
 	"github.com/tidb-azure/tidbprivatelink/simulator"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/base"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/version"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/internal/version"
 )
 
 // versionView is the JSON and YAML output of the version command.

@@ -2,7 +2,7 @@ package decide
 
 import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // At returns the goal of an acceptance whose caller has specified the endpoint's IP address. "" specifies none.

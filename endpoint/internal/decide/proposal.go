@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // proposal is a decision that may need confirmation, with everything that [waitRules] depend on.

@@ -3,7 +3,7 @@ package errs
 import (
 	"errors"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // UnknownSubscription reports whether the credential's tenant does not have the subscription. The
@@ -23,7 +23,9 @@ func OrWithoutAzure(err error) error {
 		return err
 	}
 	const offer = "[. To accept or reject another team's endpoint without access to it in Azure, use {NewClientWithoutAzure}]"
-	return Edited(err, func(e *failure.Error) { e.Remedy, e.Advice = failure.Worded(failure.AdviceOf(e.Remedy, e.Advice) + offer) })
+	return Edited(err, func(e *failure.Error) {
+		e.Remedy, e.Advice = failure.Worded(failure.AdviceOf(e.Remedy, e.Advice) + offer)
+	})
 }
 
 // KeyDenied reports whether TiDB Cloud denied a request with its code for a project that the API key may not

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 func TestSavedCode(t *testing.T) {

@@ -1,6 +1,6 @@
 package errs
 
-import "github.com/tidb-azure/tidbprivatelink/internal/failure"
+import "github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 
 // RemedyStaticAddress rests on the limitations in Microsoft's overview of private endpoints (documented). No
 // source shows how Azure rejects such an address.

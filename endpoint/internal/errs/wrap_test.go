@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 func TestWrapRepeatsNothingAndKeepsEveryID(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/owner"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/runner"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // confirm reads again while the reads are contradictory and there is time. It returns the last complete read.

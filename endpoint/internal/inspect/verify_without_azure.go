@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // withoutAzure reports whether the client has no access to Azure.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // slowestFailure is the failed read that has taken longest. If the context ends, that read is reported as the cause,

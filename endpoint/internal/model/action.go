@@ -1,7 +1,7 @@
 package model
 
 import (
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 

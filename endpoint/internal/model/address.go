@@ -3,7 +3,7 @@ package model
 import (
 	"net/netip"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // CheckAddress returns an error if a private endpoint cannot have an IP address. It allows "".

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // Record is the record of an endpoint that a spec has described.

@@ -6,9 +6,9 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
-	"github.com/tidb-azure/tidbprivatelink/internal/version"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/version"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 const moduleName = "github.com/tidb-azure/tidbprivatelink/endpoint"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // RequireAzure returns an error if the client has no access to Azure.

@@ -6,7 +6,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // Connect implements endpoint.Client.Connect.

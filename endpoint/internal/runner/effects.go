@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/effects"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
-	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/inventory"
 )
 
 // offerNodeGroups completes the names of the selected cluster's node groups, and IDs once a digit has been

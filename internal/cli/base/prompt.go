@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/output"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // Ask is [Machine.Ask] with a question that is wrapped for the terminal. It can cancel ctx, so the command must

@@ -8,7 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 

@@ -3,8 +3,8 @@ package exit
 import (
 	"errors"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // The exit codes; Codes says what they mean.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // FindUnregistration resolves the argument of disconnect --no-azure, like [FindRejection]. That command drops

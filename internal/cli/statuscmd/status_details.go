@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 )
 
 // detailsView says whose endpoint it is. It is empty if Azure did not show the endpoint.

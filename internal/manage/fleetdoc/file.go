@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"regexp"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/yamlfile"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
-	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 )
 
 // Example is a valid fleet file, for help and error messages.

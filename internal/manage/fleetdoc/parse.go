@@ -11,9 +11,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/yamlfile"
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
-	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // Limits of a fleet file. Ten thousand entries take about 4 MB.

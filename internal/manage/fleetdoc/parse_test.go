@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/yamlfile"
 )
 
 func TestParseFleet(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/yamlfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/yamlfile"
 )
 
 // decode stores the value of a field in a *string, *int, *bool, *[]string or *map[string]string.

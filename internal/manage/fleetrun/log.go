@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // changeOf classifies what connecting has done to an endpoint. It returns "" if it did nothing.

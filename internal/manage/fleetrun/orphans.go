@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
 // NeedsCleanup reports whether the run may have left registrations that another run would not delete.

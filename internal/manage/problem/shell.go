@@ -1,6 +1,6 @@
 package problem
 
-import "github.com/tidb-azure/tidbprivatelink/internal/shell"
+import "github.com/tidb-azure/tidbprivatelink/internal/common/shell"
 
 // Program is the name of the CLI.
 const Program = "tidbprivatelink"

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/clientext"
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/clientext"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )

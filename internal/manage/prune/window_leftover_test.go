@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/internal/effects"
+	"github.com/tidb-azure/tidbprivatelink/internal/clouds/effects"
 )
 
 // A registration without an ID is a leftover too, so it limits further deletions.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 )
 
 // TestActionsOnOwnedEndpoints accepts, repairs, re-creates and deletes an endpoint that has an owner.

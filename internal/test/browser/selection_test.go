@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/ownertag"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 

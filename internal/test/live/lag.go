@@ -10,7 +10,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 )
 
 // lagMeter is a transport that measures how soon reads show each write to a private endpoint or a registration.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/secret"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/secret"
 )
 
 // The variables of the environment. azidentity reads more: any credential of its

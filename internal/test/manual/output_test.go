@@ -65,7 +65,7 @@ var variableName = regexp.MustCompile(`\b[A-Z]+(_[A-Z]+)+\b`)
 func TestQuotedErrors(t *testing.T) {
 	t.Parallel()
 	var literals []string
-	for _, dir := range []string{"internal/cli", "internal/manage", "endpoint", "privatelink", "tidbcloud", "simulator", "temporal", "internal/failure", "internal/pipeline", "internal/sim/statefile"} {
+	for _, dir := range []string{"internal/cli", "internal/manage", "endpoint", "privatelink", "tidbcloud", "simulator", "temporal", "internal/plumbing/failure", "internal/plumbing/pipeline", "internal/sim/statefile"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 				return err

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/version"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/version"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 

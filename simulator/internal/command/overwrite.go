@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/textfile"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/textfile"
 )
 
 // maxOwnFile is larger than any file that a server writes for -env or -ca.

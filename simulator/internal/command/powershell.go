@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/shell"
+	"github.com/tidb-azure/tidbprivatelink/internal/common/shell"
 )
 
 var exportLine = regexp.MustCompile(`(?m)^export (\w+)='`)

@@ -18,7 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tidb-azure/tidbprivatelink/internal/pipeline"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
