@@ -12,7 +12,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-// TestCleanupFigures measures the table in docs/project/benchmarks.md.
+// TestCleanupFigures measures the duration that docs/guides/audit.md gives.
 func TestCleanupFigures(t *testing.T) {
 	testsize.SkipUnlessAllCases(t)
 	const leftovers, limit = 300, 12 * time.Minute
