@@ -35,7 +35,7 @@ func TestCopyButtonsThatSendARequest(t *testing.T) {
 	requireChromium(t)
 	for _, test := range []struct{ button, view, path, text, done string }{
 		{"Copy variables", "connect", "environment", "export AZURE_CLIENT_SECRET='", "Copied the environment variables, including secrets"},
-		{"Mermaid diagram", "timeline", "journal?format=mermaid&entries=0", "sequenceDiagram", "Copied the diagram"},
+		{"Copy Mermaid diagram", "timeline", "journal?format=mermaid&entries=0", "sequenceDiagram", "Copied the diagram"},
 	} {
 		t.Run(test.button, func(t *testing.T) {
 			t.Parallel()

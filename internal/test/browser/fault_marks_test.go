@@ -59,8 +59,9 @@ func TestTimelineShowsThatAClientGaveUp(t *testing.T) {
 	w.post("clock/advance", `{"duration":"10s"}`)
 	wait()
 	b.until(latestResult + ` === '404'`)
-	b.click("could not read missing")
+	b.click("could not read missing (also delayed by fault: Azure is slow)")
 	b.sees("The request met the fault “Azure is slow”")
+	b.review("delayed-error")
 	b.load(w.page("#/timeline?only=failed"))
 	b.wantSentences("could not read orders (fault: Azure is slow): No response")
 	b.quiet()
@@ -125,7 +126,7 @@ func TestExportFollowsTheFilter(t *testing.T) {
 	copied := b.clipboard()
 	b.sees("An export contains the 2 entries that the timeline shows.")
 	b.review("export")
-	b.click("Mermaid diagram")
+	b.click("Copy Mermaid diagram")
 	b.until(copied)
 	var exports []string
 	b.eval(`Promise.all([`+copied+`, ...[...document.querySelectorAll('a[download]')].map(a => fetch(a.href).then(r => r.text()))])`, &exports)
@@ -149,7 +150,7 @@ func TestExportFollowsTheFilter(t *testing.T) {
 	}
 	b.load(w.page("#/timeline?only=all"))
 	b.clipboard()
-	b.click("Mermaid diagram")
+	b.click("Copy Mermaid diagram")
 	b.sees("exceeds Mermaid’s default limit")
 	b.quiet()
 }

@@ -18,10 +18,10 @@ func TestWizardOffersOnlyClustersThatCanWork(t *testing.T) {
 	b := open(t, w.page("#/new"))
 	b.until(offered + ` === 'cluster-1,new'`)
 
-	for name, cluster := range map[string]simulator.ClusterIDs{"on-aws": aws, "failed": failed} {
-		b.load(w.page("#/new/" + cluster.NodeGroupID))
-		b.sees("Step 1 of 4. " + name + " cannot accept Azure endpoints now.")
-	}
+	b.load(w.page("#/new/" + failed.NodeGroupID))
+	b.sees("Step 1 of 4. failed cannot accept Azure endpoints now.")
+	b.load(w.page("#/new/" + aws.NodeGroupID))
+	b.sees("Step 1 of 4. on-aws cannot accept Azure endpoints, because it is in aws-us-west-2.")
 	b.review("wizard-unusable-cluster")
 	b.click("Continue")
 	b.verdict("Which subnet does your application use?")

@@ -78,6 +78,9 @@ let injectedIn = /** @type {import('./store.js').Entry[]} */ ([]), injected = /*
 /** settingNames are the titles of the faults that are settings or states, by ID. @type {Record<string, string>} */
 export const settingNames = { readLag: 'Reads are stale', endpointLimit: 'Virtual network is full', clusterPaused: 'The cluster is paused' };
 
+/** wasOnlyDelayed reports whether a request met a delay that did not change its result. @param {import('./store.js').Entry} e */
+export const wasOnlyDelayed = (e) => e.Fault === 'delay-reply' && !e.GaveUp;
+
 /** faultsMet returns the faults that a request met. @param {import('./store.js').Entry} e @returns {{id: string, name: string}[]} */
 export function faultsMet(e) {
   const fault = faultOf(e), met = [];

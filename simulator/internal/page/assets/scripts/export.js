@@ -34,5 +34,5 @@ export function Export({ at }) {
     ${requests < shown.length && ` A HAR file has only the ${many(requests, 'request')} among them.`}</p><div class="group-buttons">
     <a class="button small" href=${'/_sim/' + path('har')} download="privatelinksim.har">HAR file</a>
     <a class="button small" href=${'/_sim/' + path('text')} download="privatelinksim.txt">Text</a>
-    <${Do} repeatable kind="small" does=${() => copyDiagram(path('mermaid'))}>Mermaid diagram<//></div></section>`;
+    <${Do} repeatable kind="small" does=${() => copyDiagram(path('mermaid'))}>Copy Mermaid diagram<//></div></section>`;
 }

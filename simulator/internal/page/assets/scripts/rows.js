@@ -15,7 +15,7 @@ import { store } from './store.js';
 
 /** tones are the groups of states, most urgent first. @type {Record<Tone, string>} */
 export const tones = { bad: 'Broken', wait: 'Not accepted', busy: 'In progress', good: 'Working' };
-/** actionLabels are the states of an endpoint that has a job. @type {Record<import('./store.js').Action, string>} */
+/** actionLabels name what a job is doing. @type {Record<import('./store.js').Action, string>} */
 export const actionLabels = { delete: 'Deleting', 're-create': 'Re-creating', repair: 'Repairing', accept: 'Accepting' };
 const order = Object.keys(tones);
 
@@ -29,6 +29,8 @@ export const netOf = (subnetId) => subnetId && `${nameOf(networkOf(subnetId))}/$
 export const many = (n, one, more = one + 's') => `${n} ${n === 1 ? one : more}`;
 /** @param {Cluster} c */
 export const regionOf = (c) => c.regionId.replace(/^azure-/, '');
+/** isInAzure reports whether a cluster can ever accept Azure endpoints. @param {Cluster} c */
+export const isInAzure = (c) => c.regionId.startsWith('azure-');
 
 /** @type {import('./store.js').Snapshot | null} */
 let shown = null;
@@ -150,21 +152,25 @@ function rowOf(e, here, home, key = e.id.toLowerCase()) {
 
 /**
  * stateDuring returns the state of an endpoint that has a job. Between two steps, the endpoint only
- * seems to need attention.
+ * seems to need attention. A job's requests can fail, so only the clouds decide whether it works or is being deleted.
  * @param {import('./store.js').Task} task
  * @param {[string, Tone, string]} state
  * @returns {[string, Tone, string]}
  */
 function stateDuring(task, state) {
   if (task.error) return state[1] === 'good' ? state : ['Unfinished', 'bad', 'the re-creation stopped'];
-  return state[1] === 'busy' ? state : [actionLabels[task.action], 'busy', ''];
+  if (state[1] === 'good') return [state[0], 'good', `this tab is trying to ${task.action} it`];
+  return state[1] === 'busy' ? state : [task.action === 'delete' ? 'To be deleted' : actionLabels[task.action], 'busy', ''];
 }
 
 /** isPaused reports whether a cluster is pausing, paused or resuming. @param {Cluster | undefined} cluster */
 export const isPaused = (cluster) => ['PAUSING', 'PAUSED', 'RESUMING'].includes(cluster?.state || '');
 
+/** isCutOff reports whether an endpoint is intact, and only its cluster or network keeps clients out. @param {{word: string}} r */
+export const isCutOff = (r) => ['Cluster paused', 'Unreachable'].includes(r.word);
+
 /** isBroken reports whether the endpoint itself is broken, not only its cluster or network. @param {{word: string, tone: Tone}} r */
-export const isBroken = (r) => r.tone === 'bad' && !['Cluster paused', 'Unreachable', 'Unfinished'].includes(r.word);
+export const isBroken = (r) => r.tone === 'bad' && !isCutOff(r) && r.word !== 'Unfinished';
 
 /**
  * isSameAcceptance reports whether a registration was already being activated when the user saw it.

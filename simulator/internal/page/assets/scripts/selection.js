@@ -6,7 +6,7 @@ import { Do, Head, Mark, pretty, Text } from './components.js';
 import { selectableRows, selectRows, useSelection } from './picks.js';
 import { now, useStore } from './store.js';
 import { actionLabels, endpoints, many, namesOf, renewable, repairable, shownBy } from './rows.js';
-import { loss } from './verdict.js';
+import { addressChange, loss } from './verdict.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -49,33 +49,34 @@ const appliesTo = (what, r) => what === 'discard' ? r.task?.error : !r.task && (
 export function Selection({ at }) {
   const { picked } = useStore(), what = at.parts[0] || '';
   useSelection();
-  const selected = endpoints().filter((r) => picked.has(r.key) && appliesTo(what, r)), rows = selected.filter((r) => shownBy(at, r));
-  const hidden = hiddenNote(selected.length - rows.length);
+  const chosen = endpoints().filter((r) => picked.has(r.key)), selected = chosen.filter((r) => appliesTo(what, r)), rows = selected.filter((r) => shownBy(at, r));
+  const unfit = chosen.filter((r) => !r.task && !appliesTo(what, r));
+  const omitted = html`${unfit.length > 0 && html`<p class="cause">This action is not possible for ${namesOf(unfit)}, which will not be changed.</p>`}${hiddenNote(selected.length - rows.length)}`;
   const one = rows.length === 1, them = subjectOf(rows);
   const list = html`<section><ul class="todo">${rows.map((r) => html`<li key=${r.key}><${Mark} tone=${r.tone}/><b>${r.label}</b><span class="soft">${r.word}</span></li>`)}</ul></section>`;
   const all = selectableRows(at);
   const selectAll = !what && all.length > rows.length && html`<button type="button" class="plain small" onClick=${() => selectRows(all)}>Select all ${all.length}</button>`;
   const head = html`<${Head} back=${within('endpoints')} more=${selectAll}>Selection<//>`;
-  if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>${hidden}`;
+  if (!rows.length) return html`${head}<h2 class="verdict">No endpoints selected</h2><p class="cause">Select endpoints in the list with the checkboxes or the <kbd>x</kbd> key.</p>${omitted}`;
   if (what === 'accept') {
-    return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${hidden}
+    return html`${head}<h2 class="verdict">Accept ${them}?</h2><p class="cause">Each endpoint is registered in TiDB Cloud with its Azure IP address. It becomes Active about 5 minutes later.</p>${omitted}
       <${Do} kind="main" more=${cancel()} does=${begin('accept', rows)}>Accept ${them}<//>${list}`;
   }
   if (what === 'repair') {
-    return html`${head}<h2 class="verdict">Repair ${them}?</h2><p class="cause">Each private endpoint is kept and accepted. An old registration is deleted first, and its host name stops working.</p>${hidden}
+    return html`${head}<h2 class="verdict">Repair ${them}?</h2><p class="cause">Each private endpoint is kept and accepted. An old registration is deleted first, and its host name stops working.</p>${omitted}
       <${Do} kind="main" more=${cancel()} does=${begin('repair', rows)}>Repair ${them}<//>${list}`;
   }
   if (what === 'again') {
-    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${rows.some((r) => r.here?.host) && (one ? 'Its host name changes.' : 'Their host names change.')} ${loss(rows)}</p>${hidden}
+    return html`${head}<h2 class="verdict">Re-create ${them}?</h2><p class="cause">${one ? 'The endpoint' : 'The endpoints'} will be deleted from both clouds, created again and accepted. This takes about 6 minutes. ${rows.some((r) => r.here?.host) && (one ? 'Its host name changes.' : 'Their host names change.')} ${addressChange} ${loss(rows)}</p>${omitted}
       <${Do} kind="main" more=${cancel()} does=${begin('re-create', rows)}>Re-create ${them}<//>${list}`;
   }
   if (what === 'discard') {
-    return html`${head}<h2 class="verdict">Discard the settings of ${them}?</h2><p class="cause">This tab may have the only copy of the tags, owner, static IP address and DNS settings. Without them, you cannot retry the re-creation.</p>${hidden}
+    return html`${head}<h2 class="verdict">Discard the settings of ${them}?</h2><p class="cause">This tab may have the only copy of the tags, owner, static IP address and DNS settings. Without them, you cannot retry the re-creation.</p>${omitted}
       <${Do} kind="main danger" more=${cancel()} does=${() => { discardJobs(rows); closeSelection(); }} done=${`Discarded the settings of ${namesOf(rows)}`}>Discard settings<//>
       ${rows.map((r) => html`<${Text} key=${r.key} label=${`Settings of ${r.label}`} text=${pretty(r.task?.definition)}/>`)}`;
   }
   const anew = !what && rows.some(renewable) && html`<a class="button" href=${within('selected', ['again'])}>Re-create…</a>`;
-  return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${hidden}
+  return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${omitted}
     <${Removal} rows=${rows} more=${anew || cancel()}/>${list}`;
 }
 
