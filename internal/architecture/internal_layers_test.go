@@ -15,7 +15,7 @@ type internalLayer struct {
 }
 
 var internalLayers = map[string]internalLayer{
-	"common": {nil, "the simulator uses common too, and must share no logic with the clients that it tests"},
+	"common": {nil, "both the simulator and the clients import common, so each would depend on that package"},
 	"plumbing": {
 		[]string{"internal/common"},
 		"both clients import plumbing, so each would depend on that package. Put code that needs a client in internal/clouds",
