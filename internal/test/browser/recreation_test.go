@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	isReady      = heading + ` === 'pe is ready for connections'`
+	isReady      = heading + ` === 'pe is ready for connections' && !document.querySelector('.panel').innerText.includes('when this tab has finished')`
 	isUnfinished = heading + ` === 'The re-creation of pe did not finish'`
 )
 

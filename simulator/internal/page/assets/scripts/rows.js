@@ -268,11 +268,11 @@ function stateOf({ provisioning, connection, here, address, cluster, group }, ve
 
 /**
  * revisionOf returns a text that changes whenever the endpoint, its registration or its cluster
- * changes state. Results that were read for another revision are outdated.
+ * changes state, but not when a job begins or ends. Results that were read for another revision are outdated.
  * @param {Row} r
  */
 export const revisionOf = (r) => JSON.stringify([
-  store.status?.world, r.created, r.word, r.why, r.provisioning, r.connection, r.subnetId, r.address, r.target, r.here, r.cluster?.state, r.group?.serviceState,
+  store.status?.world, r.created, stateOf(r, store.verdicts[r.key]), r.provisioning, r.connection, r.subnetId, r.address, r.target, r.here, r.cluster?.state, r.group?.serviceState,
 ]);
 
 /** count returns how many rows have a tone. @param {Row[]} list @param {string} tone */
