@@ -151,13 +151,12 @@ func (w *chaosWorld) judgeReturn(spec endpoint.Spec, err error) {
 		return // it died
 	case !errors.As(err, &typed):
 		w.fail("%s returned an error of another type: %T %v", w.plan.verb, err, err)
+	case errors.Is(err, endpoint.ErrNotFound) && removesOwner(spec) && w.wasBroken(id):
+		// A blocking call that removes an owner does not re-create a deleted endpoint.
 	case errors.Is(err, endpoint.ErrMismatch), errors.Is(err, endpoint.ErrNotFound), errors.Is(err, endpoint.ErrInvalidArgument) && !errors.As(err, &reply):
 		w.fail("%s returned an error that is not true: %v", w.plan.verb, err)
 	case errors.Is(err, endpoint.ErrUnusable):
-		w.mu.Lock()
-		_, broken := w.brokenAt[strings.ToLower(id)]
-		w.mu.Unlock()
-		if !broken {
+		if !w.wasBroken(id) {
 			w.fail("%s condemns what nobody broke: %v", w.plan.verb, err)
 		}
 	case typed.Remedy == "" && typed.Err == nil:

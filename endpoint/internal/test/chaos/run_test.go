@@ -104,6 +104,9 @@ func (w *chaosWorld) converge() {
 		if errors.Is(err, endpoint.ErrUnusable) || strings.Contains(err.Error(), "delete only its old registration") {
 			w.cure()
 		}
+		if strings.Contains(err.Error(), "clear AdoptFrom") {
+			w.forgetRemovedOwners()
+		}
 		time.Sleep(time.Minute)
 	}
 	w.fail("%s fails although all is quiet: %v", w.plan.verb, err)
