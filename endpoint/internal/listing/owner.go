@@ -19,8 +19,7 @@ import (
 // selectOwner narrows the entries to the owner's endpoints, and adds those that only Azure's list shows. It keeps the
 // entries that could not be checked, so that the caller can report them.
 func (l *lister) selectOwner(ctx context.Context) {
-	// A leftover registration can have the ID of another service's endpoint.
-	l.entries = slices.DeleteFunc(l.entries, func(e Entry) bool { return e.Endpoint.State() == model.StateOtherService })
+	l.entries = slices.DeleteFunc(l.entries, isLeftover)
 	registered := map[string]Entry{}
 	for _, e := range l.entries {
 		registered[inventory.Key(e.Endpoint.ID)] = e
@@ -59,6 +58,12 @@ func (l *lister) addOwned(ctx context.Context, candidates []Entry) (others []Ent
 		}
 	}
 	return others
+}
+
+// isLeftover reports whether an entry's registration has the ID of an endpoint that does not connect to its service.
+func isLeftover(e Entry) bool {
+	v := model.Judge(model.Spec{}, e.Endpoint.Service.Snapshot(), e.Endpoint.Snapshot(), model.Pairing{})
+	return v.Exists && !v.Targets
 }
 
 // lacksOwner reports whether Azure has shown that an entry's endpoint is missing, or that it is not the owner's.
