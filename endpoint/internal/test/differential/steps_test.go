@@ -12,6 +12,9 @@ import (
 // replacing the endpoint, updating its tags, and adopting an endpoint whose owner SetOwner cannot change.
 func (d *singleDriver) takeSteps(ctx context.Context, s *slot) (host string, err error) {
 	spec, before, reader := d.spec(s.name, *s.want), d.truth(s.name), d.round.has("reader")
+	if before.adoptable(s.want) && spec.UpdateTags && d.round.has("busy") {
+		return d.connect(ctx, spec, nil) // a failed operation would block a second update of the tags
+	}
 	if before.exists() && (spec.Adopt || spec.AdoptFrom != "") {
 		if err := d.setOwner(ctx, s, spec); err != nil && before.adoptable(s.want) {
 			return d.connect(ctx, spec, nil)
