@@ -75,9 +75,9 @@ export function Selection({ at }) {
       <${Do} kind="main danger" more=${cancel()} does=${() => { discardJobs(rows); closeSelection(); }} done=${`Discarded the settings of ${namesOf(rows)}`}>Discard settings<//>
       ${rows.map((r) => html`<${Text} key=${r.key} label=${`Settings of ${r.label}`} text=${pretty(r.task?.definition)}/>`)}`;
   }
-  const anew = !what && rows.some(renewable) && html`<a class="button" href=${within('selected', ['again'])}>Re-create…</a>`;
+  const recreateLink = !what && rows.some(renewable) && html`<a class="button" href=${within('selected', ['again'])}>Re-create…</a>`;
   return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${omitted}
-    <${Removal} rows=${rows} more=${anew || cancel()}/>${list}`;
+    <${Removal} rows=${rows} more=${recreateLink || cancel()}/>${list}`;
 }
 
 const hour = 36e5;
