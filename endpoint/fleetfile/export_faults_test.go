@@ -41,7 +41,7 @@ func TestExportReadsAMissingEndpointAgain(t *testing.T) {
 		fault   simulator.Fault
 		want    endpoint.Code
 	}{
-		"wrong response":     {false, simulator.Fault{Status: http.StatusNotFound, Code: "ResourceNotFound"}, endpoint.CodeNotReady},
+		"wrong response":     {false, simulator.Fault{Status: http.StatusNotFound, Code: "ResourceNotFound"}, ""},
 		"second read denied": {true, simulator.Fault{Status: http.StatusForbidden, Code: "AuthorizationFailed", Skip: 1, Times: -1}, endpoint.CodePermissionDenied},
 		"no third read":      {true, simulator.Fault{Status: http.StatusForbidden, Code: "AuthorizationFailed", Skip: 2, Times: -1, MayMiss: true}, ""},
 	} {
@@ -59,7 +59,7 @@ func TestExportReadsAMissingEndpointAgain(t *testing.T) {
 				omitted := false
 				_, err = fleetfile.Export(f.Context(), f.Client, &fleetfile.ExportOptions{Omitted: func(privatelink.PrivateEndpointID) { omitted = true }})
 				f.equal(c.want, endpoint.CodeOf(err))
-				f.equal(c.want == "", omitted)
+				f.equal(c.deleted && c.want == "", omitted)
 				if err != nil && !strings.Contains(err.Error(), "orders") {
 					f.Errorf("the error does not name the endpoint: %v", err)
 				}

@@ -8,6 +8,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/remote"
+	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -54,7 +55,11 @@ func (c *Client) register(ctx context.Context, e *remote.Endpoint, address strin
 	// The reply may be lost, or another program may have registered the endpoint:
 	// the connection that TiDB Cloud lists decides. If the list cannot be read
 	// either, the first error says more.
-	refused := errs.Wrap(errs.OpAccept, e.ID.String(), err)
+	refused := errs.Edited(errs.Wrap(errs.OpAccept, e.ID.String(), err), func(refusal *failure.Error) {
+		if refusal.Remedy == failure.MayExist { // the next call checks that itself
+			refusal.Remedy, refusal.Advice = "try again later, which is safe even if the request has succeeded", ""
+		}
+	})
 	if e.RefreshConnection(ctx) != nil {
 		return refused
 	}

@@ -7,9 +7,14 @@ import (
 )
 
 // Get is like [endpoint.Client.Get]. With --no-azure, an endpoint that TiDB Cloud does not list gives
-// [endpoint.ErrNotFound].
+// [endpoint.ErrNotFound]. A missing cluster always gives an error and no result, because its ID may be mistyped.
 func (s *Session) Get(ctx context.Context, spec endpoint.Spec) (endpoint.Listed, error) {
 	e, err := s.Client.Get(ctx, spec, nil)
+	if e.Endpoint != nil && e.Service.Status == "" {
+		if _, err := s.Client.Service(ctx, spec.NodeGroup, nil); err != nil {
+			return endpoint.Listed{}, err
+		}
+	}
 	if err != nil || !s.NoAzure || e.Endpoint.Status() != endpoint.StatusNotRegistered {
 		return e, err
 	}

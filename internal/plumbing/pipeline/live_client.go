@@ -20,13 +20,16 @@ func newLiveClient(client *http.Client, checkRedirect func(next *http.Request, v
 }
 
 // Do implements policy.Transporter.
-func (c liveClient) Do(req *http.Request) (*http.Response, error) {
+func (c liveClient) Do(req *http.Request) (*http.Response, error) { return c.current().Do(req) }
+
+// current returns a copy of the client with the transport that is now in effect.
+func (c liveClient) current() *http.Client {
 	client := *c.client
 	client.CheckRedirect = c.checkRedirect
 	if _, borrows := client.Transport.(borrowed); borrows || client.Transport == c.shared {
 		client.Transport = followDefault(client.Transport)
 	}
-	return client.Do(req)
+	return &client
 }
 
 // followDefault returns the transport that now stands for an earlier result of [SharedRoundTripper]. The end of
