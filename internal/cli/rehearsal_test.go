@@ -259,7 +259,7 @@ func TestFailedRehearsalSuspectsTwoSpellings(t *testing.T) {
 		"one entry respelled":     {file("prod", "prod"), file("prod", id), true, true},
 		"ID only in the base":     {file("prod", id), file("prod", "prod"), true, true},
 		"one form in both files":  {file("prod", "prod"), file("prod", "prod"), false, false},
-		"two forms that work":     {file("prod", id), file("prod", id+", tags: {team: shop}"), false, false},
+		"two forms that work":     {file("prod", id), file("prod", id+", maxReplacements: 1"), false, false},
 		"two names":               {file("prod", "prod"), file("prod", "japan"), true, false},
 		"ID and name are learned": {file("prod", "prod"), file(id, id+", subnet: app/jobs"), true, false},
 	} {

@@ -62,7 +62,7 @@ func (o *options) load(a *base.App) (*fleetdoc.File, error) {
 		return nil, err
 	}
 	if o.changed("update-tags") {
-		file.UpdateTags = o.updateTags
+		file.UpdateTags = &o.updateTags
 	}
 	return file, problem.InArgument("--file "+o.file.path, o.CheckFile(file))
 }

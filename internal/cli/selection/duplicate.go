@@ -3,7 +3,6 @@ package selection
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +11,8 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/cli/session"
 	"github.com/tidb-azure/tidbprivatelink/internal/clouds/inventory"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/locate"
+	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
@@ -20,26 +21,28 @@ func optionalSearch(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(policy.WithRetryOptions(ctx, policy.RetryOptions{MaxRetries: -1}), 20*time.Second)
 }
 
-// warnOfDuplicate warns if spec is for a new endpoint, and another resource group has an endpoint with
+// rejectDuplicate fails if spec is for a new endpoint, and another resource group has an endpoint with
 // the same name, subnet and node group. A failed read is not reported, because connect does not need it.
-func warnOfDuplicate(ctx context.Context, s *session.Session, spec endpoint.Spec) {
+func rejectDuplicate(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
 	ctx, cancel := optionalSearch(ctx)
 	defer cancel()
 	id := spec.EndpointID
 	if _, err := inventory.Get(ctx, s.Azure, id); !errors.Is(err, endpoint.ErrNotFound) {
-		return
+		return nil
 	}
 	found := namesakes{name: id.Name}.inSubscription(ctx, s, id.SubscriptionID)
-	found.endpoints = slices.DeleteFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return e.ID.Equal(id) || !e.SubnetID.Equal(spec.SubnetID) })
+	found.endpoints = slices.DeleteFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool { return !locate.Duplicates(spec, e) })
 	if len(found.endpoints) == 0 {
-		return
+		return nil
 	}
 	service, err := s.Client.Service(ctx, spec.NodeGroup, nil)
 	if err != nil {
-		return
+		return nil
 	}
 	found.service = service.Snapshot()
-	for _, other := range found.matching(endpoint.Spec{}) {
-		s.Warn(fmt.Sprintf("%s has the same name, subnet and cluster, so the endpoint in resource group %s is a duplicate; to use the existing endpoint, pass its resource ID", other, id.ResourceGroupName))
+	if others := found.matching(endpoint.Spec{}); len(others) > 0 {
+		return problem.Usagef("%s has the same name, subnet and cluster, so nothing was changed; if it is yours, pass its resource ID. To create a second endpoint, pass --resource-group %s",
+			others[0], problem.Quoted(id.ResourceGroupName))
 	}
+	return nil
 }

@@ -99,7 +99,7 @@ func TestFindOrNew(t *testing.T) {
 		},
 		"duplicate": {
 			situation{endpoints: have(working("a"), atOtherCluster("b")), properties: locate.Properties{Subnet: "SUBNET"}},
-			selects("network", "is a duplicate"),
+			fails("has the same name, subnet and cluster"),
 		},
 		"existing duplicate": {
 			situation{endpoints: have(working("a"), working("network")), properties: locate.Properties{Subnet: "SUBNET"}},

@@ -30,7 +30,7 @@ endpoints:
 type File struct {
 	Name       string   `json:"name,omitempty"`
 	Clusters   []string `json:"clusters,omitempty"`
-	UpdateTags bool     `json:"updateTags,omitempty"`
+	UpdateTags *bool    `json:"updateTags,omitempty"` // nil means that the file has not decided
 	Defaults   Entry    `json:"defaults,omitzero"`
 	Endpoints  []Entry  `json:"endpoints"`
 
@@ -71,6 +71,9 @@ func (f *File) Source(i int) Source {
 	}
 	return f.Sources[i]
 }
+
+// UpdatesTags reports whether the file's tags apply to existing endpoints.
+func (f *File) UpdatesTags() bool { return f.UpdateTags != nil && *f.UpdateTags }
 
 // YAML returns the text of the file.
 func (f *File) YAML() (string, error) {

@@ -118,7 +118,8 @@ func (p *parser) topLevel(f yamlfile.Field) error {
 		}
 		return err
 	case "updateTags":
-		return p.decode(f, &p.fleet.UpdateTags)
+		p.fleet.UpdateTags = new(bool)
+		return p.decode(f, p.fleet.UpdateTags)
 	case "clusters":
 		return p.clusters(f)
 	case "defaults":

@@ -44,7 +44,7 @@ func TestParseFleet(t *testing.T) {
 		"empty documents":      {"---\n---\n" + Example + "---\n# end\n", two, ""},
 		"other spellings and quoted values": {
 			"Update_Tags: 'true'\nEndpoints:\n- {ENDPOINT: a, resource-group: g, maxReplacements: '2', tags: {IP: x}}\n",
-			&File{UpdateTags: true, Endpoints: []Entry{{Endpoint: "a", ResourceGroup: "g", MaxReplacements: 2, Tags: map[string]string{"IP": "x"}}}}, "",
+			&File{UpdateTags: new(true), Endpoints: []Entry{{Endpoint: "a", ResourceGroup: "g", MaxReplacements: 2, Tags: map[string]string{"IP": "x"}}}}, "",
 		},
 		"clusters":           {"Clusters: [10770867138685000000123, ' prod ']", &File{Clusters: []string{"10770867138685000000123", "prod"}}, ""},
 		"empty cluster":      {"clusters: [a, '']", nil, "at line 1: item 2 is empty"},

@@ -40,7 +40,7 @@ func (s settings) with(e fleetdoc.Entry) settings {
 func (o Options) shared(f *fleetdoc.File) settings {
 	defaults := f.Defaults
 	defaults.NodeGroup = cmp.Or(defaults.NodeGroup, o.Flags.NodeGroup)
-	return settings{o.Flags, locate.Properties{Subnet: o.Subnet, UpdateTags: f.UpdateTags}}.with(defaults)
+	return settings{o.Flags, locate.Properties{Subnet: o.Subnet, UpdateTags: f.UpdatesTags()}}.with(defaults)
 }
 
 // stated returns the settings of entry i.
