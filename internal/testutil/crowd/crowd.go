@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"path"
 	"strconv"
 	"strings"
@@ -55,15 +56,43 @@ func (t *Transport) Do(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// page returns the requested page of a list whose real entries are in body.
-func (t *Transport) page(req *http.Request, body []byte) ([]byte, error) {
-	var own, page struct {
-		Value    []json.RawMessage `json:"value"`
-		NextLink string            `json:"nextLink,omitempty"`
+type list struct {
+	Value    []json.RawMessage `json:"value"`
+	NextLink string            `json:"nextLink,omitempty"`
+}
+
+// entries returns the entries of the simulator's page in body, and of the pages after it.
+func (t *Transport) entries(req *http.Request, body []byte) ([]json.RawMessage, error) {
+	var own list
+	err := json.Unmarshal(body, &own)
+	if err != nil || own.NextLink == "" {
+		return own.Value, err
 	}
-	if err := json.Unmarshal(body, &own); err != nil {
+	next := req.Clone(req.Context())
+	if next.URL, err = url.Parse(own.NextLink); err != nil {
 		return nil, err
 	}
+	resp, err := t.Inner.Do(next)
+	if err != nil {
+		return nil, err
+	}
+	if resp.StatusCode != http.StatusOK {
+		return nil, runtime.NewResponseError(resp)
+	}
+	if body, err = runtime.Payload(resp); err != nil {
+		return nil, err
+	}
+	rest, err := t.entries(next, body)
+	return append(own.Value, rest...), err
+}
+
+// page returns the requested page of a list whose real entries begin in body.
+func (t *Transport) page(req *http.Request, body []byte) ([]byte, error) {
+	own, err := t.entries(req, body)
+	if err != nil {
+		return nil, err
+	}
+	var page list
 	segments := strings.Split(req.URL.Path, "/")
 	unrelated := t.Size
 	if segments[3] == "resourceGroups" && !strings.EqualFold(segments[4], t.Group) {
@@ -71,13 +100,13 @@ func (t *Transport) page(req *http.Request, body []byte) ([]byte, error) {
 	}
 	query := req.URL.Query()
 	start, _ := strconv.Atoi(query.Get("start")) // 0 for the first page
-	total := unrelated + len(own.Value)
+	total := unrelated + len(own)
 	end := min(start+PageSize, total)
 	for i := start; i < end; i++ {
 		if i < unrelated {
 			page.Value = append(page.Value, t.entry(segments[2], i))
 		} else {
-			page.Value = append(page.Value, own.Value[i-unrelated])
+			page.Value = append(page.Value, own[i-unrelated])
 		}
 	}
 	if end < total {

@@ -36,16 +36,24 @@ type pageWire struct {
 // newPage reads $filter, $top and $skiptoken. simulated says which filters there are, and
 // knows which of the parsed ones.
 func (c *Call) newPage(simulated string, knows func(*filter.Filter) bool) (*page, *Error) {
-	query, _ := url.ParseQuery(c.Req.Query) // a malformed parameter is not there
-	p := &page{call: c, query: query, shown: pageWire{Value: []any{}}}
-	text := strings.Join(query["$filter"], " and ")
+	p, err := c.plainPage()
+	if err != nil {
+		return nil, err
+	}
+	text := strings.Join(p.query["$filter"], " and ")
 	if p.wanted = filter.Parse(text); p.wanted == nil || strings.TrimSpace(text) != "" && !knows(p.wanted) {
 		return nil, GatewayError(501, "NotSimulated", "The filter '"+text+"' is not simulated. Supported filters: "+simulated+".")
 	}
-	var err *Error
-	if p.top, err = ParseTop(query.Get("$top")); err != nil {
+	if p.top, err = ParseTop(p.query.Get("$top")); err != nil {
 		return nil, err
 	}
+	return p, nil
+}
+
+// plainPage reads only $skiptoken.
+func (c *Call) plainPage() (*page, *Error) {
+	query, _ := url.ParseQuery(c.Req.Query) // a malformed parameter is not there
+	p := &page{call: c, query: query, top: resourcesPage, shown: pageWire{Value: []any{}}}
 	token, invalid := base64.StdEncoding.DecodeString(query.Get("$skiptoken"))
 	if invalid != nil {
 		return nil, GatewayError(400, "InvalidSkipToken", "The skip token '"+query.Get("$skiptoken")+"' is not valid.") // assumed

@@ -31,6 +31,9 @@ func (s *State) ValidatesOnly(r *kernel.Request) bool {
 // boolean is rejected with 400 is assumed.
 func (s *State) parseValidateOnly(route *route, query string) (bool, *apiError) {
 	value := kernel.QueryValue(query, "validateOnly")
+	if value == "" && s.Has(kernel.SettingsObeyed) {
+		value = kernel.QueryValue(query, "validate_only")
+	}
 	if value == "" || !slices.Contains(validatingRoutes, route.name()) {
 		return false, nil
 	}

@@ -19,6 +19,7 @@ type PrivateEndpoint struct {
 	customNIC      string
 	Connection     *Connection
 	requestMessage string // of the connection
+	fixedPrice     bool   // the billing SKU is Fixed
 	configs        []endpointConfig
 	securityGroups []*traffic.ApplicationGroup
 }
@@ -59,11 +60,12 @@ var privateEndpoints = arm.Declare(Provider, arm.Definition[PrivateEndpoint, pri
 	Takes:    func(d *kernel.Durations) time.Duration { return d.PrivateEndpoint }, Wait: 10 * time.Second,
 	Define: definePrivateEndpoint,
 	Same: func(old, next *PrivateEndpoint) bool {
-		return old.requestMessage == next.requestMessage && slices.Equal(old.configs, next.configs) && slices.Equal(old.securityGroups, next.securityGroups)
+		return old.requestMessage == next.requestMessage && old.fixedPrice == next.fixedPrice &&
+			slices.Equal(old.configs, next.configs) && slices.Equal(old.securityGroups, next.securityGroups)
 	},
 	Apply: func(_ *arm.Call, old, next *PrivateEndpoint) {
 		old.holding, old.configs, old.securityGroups, old.nic.configs = next.holding, next.configs, next.securityGroups, next.nic.configs
-		old.requestMessage = next.requestMessage
+		old.requestMessage, old.fixedPrice = next.requestMessage, next.fixedPrice
 	},
 	References: func(pe *PrivateEndpoint) []arm.Resource { return arm.AsResources(pe.securityGroups) },
 	Methods:    map[string]arm.Handler{"DELETE": deletePrivateEndpoint},
@@ -86,6 +88,9 @@ func showPrivateEndpoint(_ *arm.State, pe *PrivateEndpoint, p *privateEndpointPr
 	}
 	p.NetworkInterfaces, p.CustomDNSConfigs = []arm.Ref{{ID: pe.nic.ID}}, pe.DNSConfigs()
 	p.IPVersionType, p.IPv6, p.BillingSKU = "IPv4", false, "PayAsYouGo"
+	if pe.fixedPrice {
+		p.BillingSKU = "Fixed"
+	}
 }
 
 // DNSConfigs returns the names that lead to the endpoint, once its connection is approved.

@@ -19,6 +19,8 @@ type privateEndpointBody struct {
 		CustomNIC        string               `json:"customNetworkInterfaceName"`
 		SecurityGroups   []arm.Ref            `json:"applicationSecurityGroups"`
 		IPConfigurations []endpointConfigBody `json:"ipConfigurations"`
+		IPVersionType    string               `json:"ipVersionType"`
+		BillingSKU       string               `json:"billingSku"`
 	} `json:"properties"`
 }
 
@@ -40,6 +42,13 @@ func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpoi
 	}
 	p := body.Properties
 	pe.requestMessage = request.Properties.RequestMessage
+	if c.State.Has(kernel.SettingsObeyed) {
+		if p.IPVersionType != "" && !strings.EqualFold(p.IPVersionType, "IPv4") {
+			return arm.GatewayError(501, "NotSimulated", "The ipVersionType '"+p.IPVersionType+"' is not simulated. Use IPv4.")
+		}
+		// That a request without a SKU keeps the current SKU is assumed.
+		pe.fixedPrice = strings.EqualFold(p.BillingSKU, "Fixed") || p.BillingSKU == "" && old != nil && old.fixedPrice
+	}
 	if old != nil {
 		err = pe.keep(c, old, p.Subnet.ID, p.CustomNIC, request, manual)
 	} else {

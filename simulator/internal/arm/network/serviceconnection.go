@@ -121,6 +121,9 @@ func putConnection(c *arm.Call) kernel.Reply {
 		return c.Fail(arm.ErrMissingProperty("privateLinkServiceConnectionState", id))
 	}
 	state := body.Properties.State
+	if state.Status == "Removed" { // described, and offered by the Azure CLI; Azure's response is unknown
+		return c.Fail(arm.GatewayError(501, "NotSimulated", "The connection status 'Removed' is not simulated. Delete the connection instead."))
+	}
 	if state.Status != Approved && state.Status != Rejected {
 		return c.Fail(arm.ErrBadProperty("status", state.Status, id))
 	}
