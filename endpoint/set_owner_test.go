@@ -159,11 +159,15 @@ func TestSetOwnerKeepsAnOwnerThatChangesAfterTheCheck(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := ownedClouds(t, shop, simulator.EndpointStateActive, fixture.Options{})
-		other, reads := w.Existing(t), 0
+		azure, reads := w.Azure, 0
 		w.UseTransport(t, fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
 			if r.URL.Path == w.Spec.ID().String() {
 				if reads++; reads == 3 { // after Get and the check
-					noError(t, other.SetOwner(t.Context(), shop, interns, nil))
+					// SetOwner would wait two minutes, after which the call's write is overdue anyway.
+					poller, err := azure.BeginUpdatePrivateEndpointTags(t.Context(), w.Spec.ID(), map[string]string{ownertag.Fleet: interns}, nil)
+					noError(t, err)
+					_, err = poller.PollUntilDone(t.Context(), nil)
+					noError(t, err)
 				}
 			}
 			return w.Sim.Do(r)

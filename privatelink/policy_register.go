@@ -1,7 +1,6 @@
 package privatelink
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"path"
@@ -23,10 +22,10 @@ const remedyRegister = "ask an Owner or Contributor of the subscription to run '
 // contains no response.
 const registrationAttempts = 3
 
-type unregisteredCountKey struct{}
+// unregisteredCount is the number of such responses to one request. It is stored as an operation value.
+type unregisteredCount int
 
-// unregisteredPolicy returns the response to azcore's last attempt as an error. It must be the first
-// policy after azcore's, so that it gets the same *http.Request for every attempt.
+// unregisteredPolicy returns the response to azcore's last attempt as an error.
 type unregisteredPolicy struct{}
 
 func (unregisteredPolicy) Do(req *policy.Request) (*http.Response, error) {
@@ -38,13 +37,13 @@ func (unregisteredPolicy) Do(req *policy.Request) (*http.Response, error) {
 	if !errors.As(runtime.NewResponseError(resp), &conflict) || codeOfAzure(conflict.ErrorCode) != failure.CodeProviderNotRegistered {
 		return resp, nil
 	}
-	raw := req.Raw()
-	count, _ := raw.Context().Value(unregisteredCountKey{}).(int)
-	_, notAResource := arm.ParseResourceID(raw.URL.Path) // for a list, azcore would return this error and not try again
+	var count unregisteredCount
+	req.OperationValue(&count)
+	_, notAResource := arm.ParseResourceID(req.Raw().URL.Path) // for a list, azcore would return this error and not try again
 	if count+1 == registrationAttempts || notAResource != nil {
 		return nil, conflict
 	}
-	*raw = *raw.WithContext(context.WithValue(raw.Context(), unregisteredCountKey{}, count+1))
+	req.SetOperationValue(count + 1)
 	return resp, nil
 }
 

@@ -14,6 +14,7 @@ func TestTagsAreNotWrittenToARecreatedEndpoint(t *testing.T) {
 	for _, options := range []privatelink.BeginUpdatePrivateEndpointTagsOptions{
 		{IfSubnetID: earlierSubnet, IfNetworkInterfaceID: nicPath},
 		{IfSubnetID: mustSubnet(), IfNetworkInterfaceID: nicPath + "-earlier"},
+		{IfTags: func(map[string]string) bool { return false }},
 	} {
 		onlyARead := &script{replies: []reply{{line: "GET " + endpointPath, status: 200, body: endpointBody("Succeeded", "Approved")}}}
 		_, err := newClient(onlyARead).BeginUpdatePrivateEndpointTags(t.Context(), endpointID, map[string]string{"team": "shop"}, &options)

@@ -16,8 +16,6 @@ func (r *Run) noteEffect(action model.Action, accepted bool) {
 		switch action {
 		case model.ActionAccept:
 			o.Registered = accepted
-		case model.ActionUpdateTags:
-			o.TagsUpdated = accepted
 		case model.ActionUnregister, model.ActionDeleteEndpoint:
 			o.SawDeletion = true
 		}

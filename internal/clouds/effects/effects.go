@@ -40,8 +40,6 @@ type Endpoint struct {
 	PrivateEndpoint, Registration Deletion
 	// SawDeletion means that a call attempted a deletion, or found one in progress.
 	SawDeletion bool
-	// TagsUpdated means that Azure has accepted a tag update.
-	TagsUpdated bool
 	// TagDifference describes how the tags in Azure differed from the spec when the call ended, or is "".
 	TagDifference string
 	// Inherited contains the settings that the spec of a replacement omits, if it may have deleted the private endpoint.

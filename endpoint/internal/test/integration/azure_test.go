@@ -13,6 +13,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -78,15 +79,16 @@ func TestUpdateTagsChangesNothingElse(t *testing.T) {
 		if _, err := clouds.Azure.BeginUpdatePrivateEndpointTags(ctx, id, tags, nil); !errors.Is(err, endpoint.ErrNotFound) {
 			t.Errorf("missing endpoint: got %v, want ErrNotFound", err)
 		}
-		clouds.Spec.Tags = map[string]string{"team": "app", "owner": "finance"}
+		clouds.Spec.Tags = map[string]string{"team": "app", "owner": "finance", "old": "1"}
 		connect(t, clouds)
 		want, err := clouds.Azure.GetPrivateEndpoint(ctx, id, nil)
 		check(t, err)
-		poller, err := clouds.Azure.BeginUpdatePrivateEndpointTags(ctx, id, tags, nil)
+		poller, err := clouds.Azure.BeginUpdatePrivateEndpointTags(ctx, id, tags, &privatelink.BeginUpdatePrivateEndpointTagsOptions{RemoveTags: []string{"OLD", "absent"}})
 		check(t, err)
 		got, err := poller.PollUntilDone(ctx, nil)
 		check(t, err)
 		want.Tags["team"], want.Tags["env"], want.ETag = "db", "prod", got.ETag
+		delete(want.Tags, "old")
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("endpoint (-want +got):\n%s", diff)
 		}
