@@ -3,6 +3,7 @@ package loader
 import (
 	"encoding/json"
 	"maps"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 
@@ -35,7 +36,11 @@ func TestWriteValues(t *testing.T) {
 	})
 }
 
-func TestValuesDecode(t *testing.T) { forEachRelease(t, decodeValues) }
+func TestValuesDecode(t *testing.T) {
+	files, err := filepath.Glob("../*/data/values.json.gz")
+	check(t, err)
+	forEachDir(t, files, decodeValues)
+}
 
 func decodeValues(t *testing.T, dir string) {
 	saved := read[savedValues](t, dir, "values.json.gz")
