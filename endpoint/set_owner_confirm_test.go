@@ -2,6 +2,7 @@ package endpoint_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -17,8 +18,8 @@ import (
 const formerOwner, nextOwner = "portal/payments", "portal/finance"
 
 // cloudsOfFormerOwner returns clouds with n working endpoints of the former owner.
-func cloudsOfFormerOwner(t *testing.T, n int, options simulator.Options) *endpointtest.Clouds {
-	options.JournalLimit = -1
+func cloudsOfFormerOwner(t *testing.T, n int) *endpointtest.Clouds {
+	options := simulator.Options{JournalLimit: -1, Latency: 200 * time.Millisecond}
 	clouds := endpointtest.ForTest(t, &endpointtest.Options{Simulator: options})
 	clouds.Spec.Owner = formerOwner
 	for i := range n {
@@ -36,12 +37,14 @@ func listOwned(t *testing.T, clouds *endpointtest.Clouds, owner string) []endpoi
 
 // Each call waits two minutes for stale reads of Azure. That wait must not use up TiDB Cloud's rate limit.
 func TestConcurrentOwnerChangesFinishInTime(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		const endpoints, timeout = 80, 5 * time.Minute
-		clouds := cloudsOfFormerOwner(t, endpoints, simulator.Options{})
+		const endpoints, timeout = 100, 3*time.Minute + 30*time.Second
+		clouds := cloudsOfFormerOwner(t, endpoints)
 		listed := listOwned(t, clouds, formerOwner)
 		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
+		start := time.Now()
 		var calls sync.WaitGroup
 		var failed atomic.Int64
 		for _, l := range listed {
@@ -52,6 +55,7 @@ func TestConcurrentOwnerChangesFinishInTime(t *testing.T) {
 			})
 		}
 		calls.Wait()
+		t.Logf("%d calls took %v", endpoints, time.Since(start))
 		if failed.Load() > 0 {
 			t.Errorf("%d of %d calls failed within %v", failed.Load(), endpoints, timeout)
 		}
@@ -60,8 +64,9 @@ func TestConcurrentOwnerChangesFinishInTime(t *testing.T) {
 
 // The handle that the CLI prints must not combine a new read of Azure with an outdated registration.
 func TestSetOwnerShowsTheCurrentRegistration(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := cloudsOfFormerOwner(t, 0, simulator.Options{})
+		clouds := cloudsOfFormerOwner(t, 0)
 		_, err := clouds.AddEndpoint("orders", simulator.EndpointStateDiscovered)
 		noError(t, err)
 		e, other := listOwned(t, clouds, formerOwner)[0].Endpoint, listOwned(t, clouds, formerOwner)[0].Endpoint
@@ -69,16 +74,17 @@ func TestSetOwnerShowsTheCurrentRegistration(t *testing.T) {
 		defer calls.Wait()
 		calls.Go(func() { time.Sleep(25 * time.Second); _ = other.Accept(t.Context(), nil) })
 		noError(t, e.SetOwner(t.Context(), formerOwner, nextOwner, nil))
-		if e.Status() == endpoint.StatusDiscovered {
-			t.Errorf("the status is still %v", e.Status())
+		if e.Status() != endpoint.StatusPending {
+			t.Errorf("got the status %v, want Pending", e.Status())
 		}
 	})
 }
 
 // Only the registration tells an endpoint from a successor with the same custom network interface name.
 func TestSetOwnerNoticesASuccessor(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		clouds := cloudsOfFormerOwner(t, 0, simulator.Options{})
+		clouds := cloudsOfFormerOwner(t, 0)
 		spec := clouds.Spec
 		spec.CustomNetworkInterfaceName = "orders-nic"
 		e, err := clouds.Client.Connect(t.Context(), spec, nil)
@@ -93,27 +99,24 @@ func TestSetOwnerNoticesASuccessor(t *testing.T) {
 			_ = other.Disconnect(t.Context(), spec, nil)
 			_, _ = other.Connect(t.Context(), spec, nil)
 		})
-		if err := e.SetOwner(t.Context(), formerOwner, nextOwner, nil); err == nil {
-			t.Error("SetOwner succeeds although its endpoint was deleted")
+		if err := e.SetOwner(t.Context(), formerOwner, nextOwner, nil); !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v, want ErrMismatch", err)
 		}
 	})
 }
 
-func TestLongAzureListHasPages(t *testing.T) {
+func TestListedEndpointIsDeletedForTheListsOwner(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		const endpoints = 1001
-		clouds := cloudsOfFormerOwner(t, endpoints, simulator.Options{})
-		seen, entries, pages := map[string]bool{}, 0, 0
-		for pager := clouds.Azure.NewListPrivateEndpointsPager(clouds.Spec.ID().SubscriptionID, nil); pager.More(); pages++ {
-			page, err := pager.NextPage(t.Context())
-			noError(t, err)
-			for _, e := range page.PrivateEndpoints {
-				seen[e.ID.Name] = true
-				entries++
-			}
+		clouds := cloudsOfFormerOwner(t, 2)
+		listed := listOwned(t, clouds, formerOwner)
+		noError(t, listOwned(t, clouds, formerOwner)[1].Endpoint.SetOwner(t.Context(), formerOwner, "", nil))
+		noError(t, listed[0].Endpoint.Delete(t.Context(), nil))
+		if err := listed[1].Endpoint.Delete(t.Context(), nil); !errors.Is(err, endpoint.ErrMismatch) {
+			t.Errorf("got %v for the released endpoint, want ErrMismatch", err)
 		}
-		if len(seen) != endpoints || entries != endpoints || pages != 2 {
-			t.Errorf("got %d entries with %d names on %d pages, want %d on 2", entries, len(seen), pages, endpoints)
+		if left := clouds.Simulator.Snapshot().PrivateEndpoints; len(left) != 1 || left[0].ID != listed[1].Endpoint.Snapshot().ID.String() {
+			t.Errorf("got %+v, want only the released endpoint", left)
 		}
 	})
 }

@@ -15,7 +15,7 @@ var layers = [][]string{
 	{"errs", "connstring"}, {"model"}, {"decide"}, {"owner"}, {"remote"},
 	{"runner", "inspect", "audit", "listing"},
 	{"planner", "reconcile", "fleet"},
-	{"cleanup"},
+	{"cleanup", "pruning"},
 }
 
 // TestLayersDependDownward checks that no package depends on its own layer or a higher one. In

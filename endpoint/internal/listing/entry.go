@@ -36,32 +36,6 @@ func readAzure(ctx context.Context, c *remote.Client, entries []*Entry, start ti
 	reread(ctx, c, entries, start)
 }
 
-// reread reads a cloud once more if it lacks an endpoint that the other cloud shows as accepted, or whose service was
-// not found. Callers forget or replace such an endpoint, so one response must not decide. A stale read would repeat
-// at once, so other contradictions are left to the calls that wait.
-func reread(ctx context.Context, c *remote.Client, entries []*Entry, start time.Time) {
-	var missing []*Entry
-	unlisted := map[model.NodeGroupID][]*Entry{}
-	for _, e := range entries {
-		switch service, state := e.Endpoint.Service, e.Endpoint.State(); {
-		case state == model.StateGone, state == model.StateAbsent && service.Snapshot().Status == "":
-			missing = append(missing, e)
-		case state == model.StateUnregistered && e.Endpoint.Snapshot().ConnectionStatus == privatelink.ConnectionStatusApproved:
-			unlisted[service.Group] = append(unlisted[service.Group], e)
-		}
-	}
-	readFromAzure(ctx, c, missing, start)
-	for group, entries := range unlisted {
-		listed, err := c.ListByEndpoint(ctx, group, "")
-		for _, e := range entries {
-			e.Endpoint.SetConnection(listed[inventory.Key(e.Endpoint.ID)]...)
-			e.Endpoint.Identify(true)
-			e.Endpoint.DoubtIfDeleted(start)
-			e.fail(err)
-		}
-	}
-}
-
 func readFromAzure(ctx context.Context, c *remote.Client, entries []*Entry, start time.Time) {
 	ids := make([]privatelink.PrivateEndpointID, len(entries))
 	for i, e := range entries {

@@ -55,11 +55,7 @@ func (c *Client) register(ctx context.Context, e *remote.Endpoint, address strin
 	// The reply may be lost, or another program may have registered the endpoint:
 	// the connection that TiDB Cloud lists decides. If the list cannot be read
 	// either, the first error says more.
-	refused := errs.Edited(errs.Wrap(errs.OpAccept, e.ID.String(), err), func(refusal *failure.Error) {
-		if refusal.Remedy == failure.MayExist { // the next call checks that itself
-			refusal.Remedy, refusal.Advice = "try again later, which is safe even if the request has succeeded", ""
-		}
-	})
+	refused := withoutManualCheck(errs.Wrap(errs.OpAccept, e.ID.String(), err))
 	if e.RefreshConnection(ctx) != nil {
 		return refused
 	}
@@ -67,4 +63,13 @@ func (c *Client) register(ctx context.Context, e *remote.Endpoint, address strin
 		return refused
 	}
 	return nil
+}
+
+// withoutManualCheck replaces the advice to check whether a creation has succeeded, because the next call checks that.
+func withoutManualCheck(err error) error {
+	return errs.Edited(err, func(e *failure.Error) {
+		if e.Remedy == failure.MayExist {
+			e.Remedy, e.Advice = "try again later, which is safe even if the request has succeeded", ""
+		}
+	})
 }

@@ -10,7 +10,7 @@ import (
 // [endpoint.ErrNotFound]. A missing cluster always gives an error and no result, because its ID may be mistyped.
 func (s *Session) Get(ctx context.Context, spec endpoint.Spec) (endpoint.Listed, error) {
 	e, err := s.Client.Get(ctx, spec, nil)
-	if e.Endpoint != nil && e.Service.Status == "" {
+	if clusterMissing := e.Endpoint != nil && e.Service.Status == ""; clusterMissing {
 		if _, err := s.Client.Service(ctx, spec.NodeGroup, nil); err != nil {
 			return endpoint.Listed{}, err
 		}

@@ -1,0 +1,173 @@
+package pruning_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
+	"github.com/tidb-azure/tidbprivatelink/simulator"
+)
+
+// The records are read after the list, before the first batch, and after each batch.
+const beforeFirstBatch, afterFirstBatch = 2, 3
+
+var registrationsStay = simulator.Fault{Cloud: "tidbcloud", Method: http.MethodDelete, Status: http.StatusServiceUnavailable, Times: -1}
+
+func TestChangesDuringTheCall(t *testing.T) {
+	t.Parallel()
+	run(t, "wanted during the wait", 2, 2, func(t *testing.T, p *portal) {
+		p.storeAtRead(beforeFirstBatch, "old-000")
+		results, err := p.prune(t.Context(), nil)
+		fixture.Check(t, err)
+		wantResults(t, results, "old-001 azure tidbcloud")
+		p.wantLeft(numbered("kept", 0, 2), []string{"old-000"})
+	})
+	run(t, "wanted during the first batch", 1, 52, func(t *testing.T, p *portal) {
+		p.storeAtRead(afterFirstBatch, "old-007", "old-050")
+		results, err := p.prune(t.Context(), &endpoint.PruneOptions{MaxDeletions: new(52)})
+		wantError(t, err, endpoint.CodeConflict, "old-007", "connect it again")
+		wantResults(t, slices.Concat(results[7:9], results[50:]), "old-007 azure tidbcloud Conflict", "old-008 azure tidbcloud", "old-051 azure tidbcloud")
+		p.wantLeft([]string{"kept-000", "old-050"})
+		_, err = p.Client.Connect(t.Context(), results[7].Spec, nil)
+		fixture.Check(t, err)
+	})
+	run(t, "wanted and half deleted", 1, 1, func(t *testing.T, p *portal) {
+		p.inject(registrationsStay)
+		p.storeAtRead(afterFirstBatch, "old-000")
+		_, err := p.prune(t.Context(), nil)
+		wantError(t, err, endpoint.CodeConflict, "connect it again")
+	})
+	run(t, "wanted and deleted by somebody else", 1, 1, func(t *testing.T, p *portal) {
+		p.beforeRead = func(n int) error {
+			if n == beforeFirstBatch {
+				return p.Client.Disconnect(t.Context(), p.spec("old-000"), nil)
+			}
+			if n == afterFirstBatch {
+				p.store("old-000")
+			}
+			return nil
+		}
+		results, _ := p.prune(t.Context(), nil)
+		wantResults(t, results, "old-000 Conflict")
+	})
+	run(t, "wanted and locked", 1, 1, func(t *testing.T, p *portal) {
+		p.lock("old-000")
+		p.storeAtRead(afterFirstBatch, "old-000")
+		results, _ := p.prune(t.Context(), nil)
+		wantResults(t, results, "old-000 Locked")
+	})
+	run(t, "re-created during the wait", 1, 1, func(t *testing.T, p *portal) {
+		p.atRead(beforeFirstBatch, func() {
+			fixture.Check(t, p.Client.Disconnect(t.Context(), p.spec("old-000"), nil))
+			p.add("old-000", owner, simulator.EndpointStateActive)
+		})
+		results, err := p.prune(t.Context(), nil)
+		wantError(t, err, endpoint.ErrMismatch)
+		wantResults(t, results, "old-000 Mismatch")
+		p.wantLeft([]string{"kept-000", "old-000"})
+	})
+	run(t, "stale owner after an interrupted handover", 1, 1, func(t *testing.T, p *portal) {
+		found, err := p.Client.Get(t.Context(), p.spec("old-000"), nil)
+		fixture.Check(t, err)
+		time.Sleep(time.Hour)
+		fixture.Check(t, p.Simulator.SetReadLag(simulator.ReadLag{Azure: 100 * time.Second, Steady: true}))
+		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+		defer cancel()
+		wantError(t, found.Endpoint.SetOwner(ctx, owner, neighbor, nil), endpoint.ErrInterrupted)
+		results, _ := p.prune(t.Context(), nil)
+		wantResults(t, results, "old-000 Mismatch")
+		p.wantLeft([]string{"kept-000", "old-000"})
+	})
+}
+
+func TestFailedDeletions(t *testing.T) {
+	t.Parallel()
+	run(t, "a lock stops no other batch", 1, 51, func(t *testing.T, p *portal) {
+		p.lock("old-001")
+		results, err := p.prune(t.Context(), &endpoint.PruneOptions{MaxDeletions: new(51)})
+		wantError(t, err, endpoint.CodeLocked, "old-001")
+		wantResults(t, results[:2], "old-000 azure tidbcloud", "old-001 Locked")
+		p.wantLeft([]string{"kept-000", "old-001"})
+	})
+	run(t, "a lock hides no lost endpoint", 2, 2, func(t *testing.T, p *portal) {
+		p.lock("old-000")
+		p.storeAtRead(afterFirstBatch, "old-001")
+		_, err := p.prune(t.Context(), nil)
+		wantError(t, err, endpoint.CodeConflict, "old-001")
+	})
+	run(t, "a registration that stays stops the next batch", 1, 53, func(t *testing.T, p *portal) {
+		p.lock("old-000")
+		p.inject(registrationsStay)
+		results, err := p.prune(t.Context(), &endpoint.PruneOptions{MaxDeletions: new(53)})
+		wantError(t, err, endpoint.ErrTemporary, "old-001", "unwanted endpoints that were not attempted: 3")
+		p.wantLeft([]string{"kept-000", "old-000"}, numbered("old", 50, 53))
+		p.Simulator.ClearFaults()
+		fixture.Check(t, p.Client.Disconnect(t.Context(), results[1].Spec, nil))
+		if got := p.orphans(); got != 48 {
+			t.Errorf("got %d orphaned registrations, want 48", got)
+		}
+	})
+	run(t, "the records fail after a batch", 2, 2, func(t *testing.T, p *portal) {
+		down := errors.New("the database is down")
+		p.lock("old-000")
+		p.beforeRead = func(n int) error { return map[int]error{afterFirstBatch: down}[n] }
+		results, err := p.prune(t.Context(), nil)
+		wantError(t, err, down)
+		wantError(t, err, endpoint.CodeLocked)
+		wantResults(t, results, "old-000 Locked", "old-001 azure tidbcloud")
+	})
+}
+
+func TestEndOfTheContext(t *testing.T) {
+	t.Parallel()
+	run(t, "canceled during the wait", 1, 1, func(t *testing.T, p *portal) {
+		var events []endpoint.Event
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		time.AfterFunc(time.Minute, cancel)
+		results, err := p.prune(endpoint.WithProgress(ctx, func(e endpoint.Event) { events = append(events, e) }), nil)
+		wantError(t, err, endpoint.ErrInterrupted, "prune endpoints of "+owner+": context canceled")
+		wantResults(t, results)
+		if len(events) != 1 || events[0].Step != endpoint.StepConfirm || events[0].Resource != p.spec("old-000").ID().String() {
+			t.Errorf("got the events %+v, want one that announces the deletion", events)
+		}
+	})
+	run(t, "canceled during a batch", 1, 51, func(t *testing.T, p *portal) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		p.atRead(beforeFirstBatch, func() { time.AfterFunc(8*time.Second, cancel) })
+		results, err := p.prune(ctx, &endpoint.PruneOptions{MaxDeletions: new(51)})
+		wantError(t, err, context.Canceled, "Client.Disconnect")
+		if len(results) != 50 || p.reads != beforeFirstBatch {
+			t.Errorf("got %d results and %d reads of the records, want one batch and no later read", len(results), p.reads)
+		}
+	})
+	run(t, "no time for the wait and a batch", 1, 1, func(t *testing.T, p *portal) {
+		ctx, cancel := context.WithTimeout(t.Context(), 2*p.Client.ConfirmAfter())
+		defer cancel()
+		start := time.Now()
+		_, err := p.prune(ctx, nil)
+		wantError(t, err, endpoint.ErrInterrupted, "less than 4m0s remains")
+		if !errors.Is(err, context.DeadlineExceeded) || endpoint.CodeOf(err) != endpoint.CodeTimeout || time.Since(start) > 10*time.Second {
+			t.Errorf("got %v after %v, want a timeout without a wait", err, time.Since(start))
+		}
+		p.wantLeft([]string{"kept-000", "old-000"})
+	})
+	run(t, "no time for the second batch", 1, 51, func(t *testing.T, p *portal) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		deadline, _ := ctx.Deadline()
+		p.atRead(afterFirstBatch, func() { time.Sleep(time.Until(deadline) - time.Minute) })
+		_, err := p.prune(ctx, &endpoint.PruneOptions{MaxDeletions: new(51)})
+		wantError(t, err, endpoint.ErrInterrupted, "less than 2m0s remains", "not attempted: 1")
+		p.wantLeft([]string{"kept-000", "old-050"})
+		if got := p.orphans(); got != 0 {
+			t.Errorf("got %d orphaned registrations", got)
+		}
+	})
+}
