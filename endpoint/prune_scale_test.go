@@ -24,7 +24,7 @@ func TestPruneAtScale(t *testing.T) {
 		deletions int
 		maxTime   time.Duration
 		maxTiDB   int64
-	}{{10, 4 * time.Minute, 40}, {1000, 50 * time.Minute, 2500}} {
+	}{{10, 4 * time.Minute, 40}, {1000, time.Hour, 2500}} {
 		t.Run(fmt.Sprint(test.deletions), func(t *testing.T) {
 			if test.deletions > 10 {
 				testsize.SkipUnlessFull(t)

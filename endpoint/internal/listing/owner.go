@@ -71,8 +71,21 @@ func (l *lister) lacksOwner(e Entry) bool {
 	return e.Err == nil && !strings.EqualFold(e.Endpoint.Snapshot().Owner, l.options.Owner)
 }
 
-// listOwned returns the private endpoints that have the owner's tag in Azure's list.
+// listOwned returns the private endpoints that have the owner's tag in Azure's list. It lists once more if the list
+// lacks one of the entries, because such a list may also hide an endpoint that only Azure has.
 func (l *lister) listOwned(ctx context.Context) []inventory.Instance {
+	owned, listed := l.listOwnedOnce(ctx), map[string]bool{}
+	for _, e := range owned {
+		listed[inventory.Key(e.ID)] = true
+	}
+	omitted := func(e Entry) bool { return e.Err == nil && !listed[inventory.Key(e.Endpoint.ID)] }
+	if len(l.problems) == 0 && slices.ContainsFunc(l.entries, omitted) {
+		return l.listOwnedOnce(ctx)
+	}
+	return owned
+}
+
+func (l *lister) listOwnedOnce(ctx context.Context) []inventory.Instance {
 	o, start := l.options, time.Now()
 	all, err := inventory.List(ctx, l.client.Azure, inventory.Scope{SubscriptionID: o.SubscriptionID, ResourceGroup: o.ResourceGroupName})
 	l.problems = append(l.problems, l.problem("/subscriptions/"+o.SubscriptionID, start, err)...)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -23,11 +24,12 @@ var (
 	missingCluster = simulator.Fault{Cloud: "tidbcloud", Status: http.StatusNotFound, Code: "49900004"}
 )
 
-// site has the owned endpoint orders. It counts requests, and can empty TiDB Cloud's lists of registrations.
+// site has the owned endpoint orders. It counts requests, and can empty lists of registrations and of private endpoints.
 type site struct {
 	*endpointtest.Clouds
-	t                       *testing.T
-	emptyLists, azure, tidb atomic.Int64
+	t                           *testing.T
+	emptyLists, emptyAzureLists atomic.Int64 // the numbers that are still to come
+	azure, tidb                 atomic.Int64
 }
 
 func atSite(t *testing.T, name string, state simulator.EndpointState, test func(*testing.T, *site)) {
@@ -59,6 +61,9 @@ func (s *site) Do(req *policy.Request) (*http.Response, error) {
 	}
 	if resp.StatusCode == http.StatusOK && path.Base(target) == "privateEndpointConnections" && s.emptyLists.Add(-1) >= 0 {
 		return fixture.EditBody(resp, func(string) string { return "{}" })
+	}
+	if path.Base(target) == "privateEndpoints" && s.emptyAzureLists.Add(-1) >= 0 {
+		return fixture.EditBody(resp, func(string) string { return `{"value":[]}` })
 	}
 	return resp, nil
 }
@@ -182,6 +187,39 @@ func TestRequestsOfReads(t *testing.T) {
 			t.Errorf("got %v and %v after %d lists, want three Unregistered endpoints after 2", listed, err, lists)
 		}
 	})
+}
+
+func TestOwnersListIsReadAgainIfItLacksAnEntry(t *testing.T) {
+	t.Parallel()
+	const list = "Microsoft.Network/privateEndpoints"
+	denial := func(path string) func(*site) {
+		return func(s *site) {
+			s.inject(simulator.Fault{Path: path, Status: http.StatusForbidden, Code: "AuthorizationFailed"}, -1)
+		}
+	}
+	for name, test := range map[string]struct {
+		disturb        func(*site)
+		entries, lists int
+		err            error
+	}{
+		"healthy":      {func(*site) {}, 2, 1, nil},
+		"empty list":   {func(s *site) { s.emptyAzureLists.Store(1) }, 2, 2, nil},
+		"denied list":  {denial(list), 1, 1, endpoint.ErrPermission},
+		"denied entry": {denial("privateEndpoints/theirs"), 2, 1, endpoint.ErrPermission},
+	} {
+		atSite(t, name, simulator.EndpointStateActive, func(t *testing.T, s *site) {
+			_, err := s.AddEndpoint("new", simulator.EndpointStateCreating)
+			fixture.Check(t, err)
+			_, err = s.Simulator.AddEndpoint(simulator.Endpoint{Name: "theirs", SubnetID: s.Spec.SubnetID.String()})
+			fixture.Check(t, err)
+			test.disturb(s)
+			listed, err := s.Client.List(t.Context(), s.owned())
+			lists := slices.DeleteFunc(s.Simulator.Journal().Requests(), func(r simulator.Entry) bool { return !strings.HasSuffix(r.Path, list) })
+			if len(listed) != test.entries || len(lists) != test.lists || !errors.Is(err, test.err) {
+				t.Errorf("got %d entries and %v after %d lists, want %d and %v after %d", len(listed), err, len(lists), test.entries, test.err, test.lists)
+			}
+		})
+	}
 }
 
 func TestGetWithoutItsCluster(t *testing.T) {

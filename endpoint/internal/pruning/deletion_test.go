@@ -112,6 +112,22 @@ func TestFailedDeletions(t *testing.T) {
 			t.Errorf("got %d orphaned registrations, want 48", got)
 		}
 	})
+	run(t, "an audit deletes the registration that stays", 1, 1, func(t *testing.T, p *portal) {
+		p.inject(registrationsStay)
+		results, _ := p.prune(t.Context(), nil)
+		wantResults(t, results, "old-000 azure tidbcloud Unavailable")
+		p.Simulator.ClearFaults()
+		scope := endpoint.AuditScope{SubscriptionIDs: []string{p.Spec.ID().SubscriptionID}, ClusterIDs: []string{p.Spec.NodeGroup.Cluster}}
+		audit, err := p.Client.Audit(t.Context(), scope, nil)
+		fixture.Check(t, err)
+		for result := range p.Client.DeleteFindings(t.Context(), audit.Findings, nil) {
+			fixture.Check(t, result.Err)
+		}
+		p.wantLeft([]string{"kept-000"})
+		if got := p.orphans(); got != 0 {
+			t.Errorf("got %d orphaned registrations", got)
+		}
+	})
 	run(t, "the records fail after a batch", 2, 2, func(t *testing.T, p *portal) {
 		down := errors.New("the database is down")
 		p.lock("old-000")

@@ -1,11 +1,13 @@
 package truth
 
 import (
+	"maps"
 	"net/http"
 	"path"
 	"regexp"
 	"slices"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -38,6 +40,9 @@ func (d difference) admitted() bool {
 
 // exception returns the reason why the outcome may differ without saying so, or "" if it must not.
 func (d difference) exception() string {
+	if d.fault.Status == http.StatusNotFound || d.fault.Status == emptyList {
+		return d.wrongResponseException()
+	}
 	lasting, denied := d.fault.Times < 0, d.fault.Status == http.StatusForbidden
 	retryFailed := lasting || denied
 	readsCluster := path.Dir(d.fault.Path) == "/v1beta1/clusters"
@@ -62,6 +67,36 @@ func (d difference) exception() string {
 		return "an API key that is limited to some projects must be able to list and clean up its endpoints"
 	case d.fault.Method == http.MethodDelete && d.got.only("Registration") && d.want.only("Registration"):
 		return "Deleted counts a deletion that TiDB Cloud may have carried out"
+	}
+	return ""
+}
+
+// connected lists the situations in which both clouds show the endpoint as accepted at the spec's node group.
+var connected = []string{"Active", "accepted since", "paused since", "resumed since", "locked"}
+
+// wrongResponseException is exception for one wrong 404 or one empty list.
+func (d difference) wrongResponseException() string {
+	emptied, collection := d.fault.Status == emptyList, path.Base(d.fault.Path)
+	listsRegistrations := slices.Contains([]string{"Client.List", "Export", "EndpointService.NewListEndpointsPager"}, d.call)
+	sameEffect := d.got.inClouds().only() && d.want.inClouds().only()
+	showsActive := slices.Contains(slices.Collect(maps.Values(d.got)), string(endpoint.StateActive))
+	switch {
+	case emptied && listsRegistrations:
+		return "nothing contradicts a list of registrations that omits an entry, so a second read would double every list"
+	case emptied && !d.withAzure:
+		return "a client without Azure has no second cloud to compare with"
+	case emptied && d.call == "EndpointService.CreateEndpoint" && sameEffect:
+		return "step 2 returns an endpoint for Accept, which finds the registration"
+	case collection == "privateEndpoints" && d.situation == "cluster deleted":
+		return "only Azure's list shows the endpoints of a deleted cluster"
+	case collection == "locks":
+		return "a plan's warnings are hints"
+	case d.situation == "WrongAddress" && path.Base(path.Dir(d.fault.Path)) == "networkInterfaces":
+		return "without its network interface, an endpoint's IP address is unknown, as it is for a narrow role"
+	case d.situation == "resumed since" && d.got.only("State") && showsActive:
+		return "a second read has also updated the cluster's state"
+	case !slices.Contains(connected, d.situation) && !showsActive && (sameEffect || d.want[".Err"] != ""):
+		return "an endpoint that does not work can appear in another such state, unless the other cloud shows it as accepted"
 	}
 	return ""
 }

@@ -1,67 +1,60 @@
 package truth
 
 import (
-	"errors"
 	"net/http"
-	"path"
+	"slices"
 	"strings"
-	"testing"
-	"testing/synctest"
+	"sync"
 
-	"github.com/tidb-azure/tidbprivatelink/endpoint"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
-func TestOneWrong404HidesNoEndpoint(t *testing.T) {
-	t.Parallel()
-	inAzure := simulator.Fault{Cloud: "azure", Path: "privateEndpoints/*", Status: http.StatusNotFound, Code: "ResourceNotFound"}
-	inTiDBCloud := simulator.Fault{Cloud: "tidbcloud", Status: http.StatusNotFound, Code: "49900004"}
-	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{})
-		connected := w.Connect(t)
-		for _, fault := range []simulator.Fault{inAzure, inTiDBCloud} {
-			fixture.Check(t, w.Sim.InjectFault(fault))
-			if got, err := w.Client.Get(t.Context(), w.Spec, nil); got.State != endpoint.StateActive || err != nil {
-				t.Errorf("after %v, Get returned %q, %v", fault, got.State, err)
-			}
-		}
-		fixture.Check(t, w.Sim.InjectFault(inAzure))
-		if all, err := w.Client.List(t.Context(), nil); len(all) != 1 || all[0].State != endpoint.StateActive || err != nil {
-			t.Errorf("List returned %v, %v", all, err)
-		}
-		fixture.Check(t, w.Sim.InjectFault(inAzure))
-		fixture.Check(t, connected.Refresh(t.Context(), nil))
-		_, err := connected.ConnectionString(endpoint.FormatGoDriver, nil)
-		fixture.Check(t, err)
+// emptyList is the status of a fault that empties a list. The simulator has no such fault, so listEmptier applies it.
+const emptyList = http.StatusOK
 
-		inTiDBCloud.Times = -1 // the API key cannot see the cluster
-		fixture.Check(t, errors.Join(w.Sim.InjectFault(inAzure), w.Sim.InjectFault(inTiDBCloud)))
-		if got, err := w.Client.Get(t.Context(), w.Spec, nil); got.Endpoint != nil || !errors.Is(err, endpoint.ErrNotFound) {
-			t.Errorf("without the cluster, Get returned %q, %v", got.State, err)
+// wrongResponses returns faults that deny a resource or a list's entries once, for the first and the last of some
+// identical reads.
+func wrongResponses(cloud, method, path string, count int) (faults []simulator.Fault) {
+	code, ok := map[string]string{"azure": "ResourceNotFound", "tidbcloud": "49900004"}[cloud]
+	if !ok || method != http.MethodGet {
+		return nil
+	}
+	for _, skip := range slices.Compact([]int{0, count - 1}) {
+		faults = append(faults, simulator.Fault{Cloud: cloud, Method: method, Path: path, Skip: skip, Status: http.StatusNotFound, Code: code})
+		if isList := strings.HasSuffix(path, "s"); isList {
+			faults = append(faults, simulator.Fault{Cloud: cloud, Method: method, Path: path, Skip: skip, Status: emptyList})
 		}
-	})
+	}
+	return faults
 }
 
-func TestOneEmptyListHidesNoRegistration(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w, blanks := behindProxy(t, func(r *http.Request) bool { return path.Base(r.URL.Path) == "privateEndpointConnections" }, "{}")
-		blanks.Store(1)
-		got, err := w.Client.Get(t.Context(), w.Spec, nil)
-		fixture.Check(t, err)
-		_, err = got.Endpoint.ConnectionString(endpoint.FormatGoDriver, nil)
-		fixture.Check(t, err)
-	})
+// listEmptier is a policy that empties one successful response.
+type listEmptier struct {
+	mu    sync.Mutex
+	fault simulator.Fault
 }
 
-func TestFailedAcceptanceNeedsNoManualCheck(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := fixture.New(t, fixture.Options{})
-		fixture.Check(t, w.Sim.InjectFault(simulator.Fault{Cloud: "tidbcloud", Method: http.MethodPost, Status: http.StatusServiceUnavailable, Times: -1}))
-		if _, err := w.Client.Connect(t.Context(), w.Spec, nil); err == nil || !strings.Contains(err.Error(), "; try again later") {
-			t.Errorf("got %v", err)
-		}
+func (l *listEmptier) inject(fault simulator.Fault) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.fault = fault
+}
+
+func (l *listEmptier) Do(req *policy.Request) (*http.Response, error) {
+	resp, err := req.Next()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err != nil || resp.StatusCode != http.StatusOK || req.Raw().Method != l.fault.Method || req.Raw().URL.Path != l.fault.Path {
+		return resp, err
+	}
+	if l.fault.Skip--; l.fault.Skip != -1 {
+		return resp, nil
+	}
+	// TiDB Cloud omits an empty field.
+	return fixture.EditBody(resp, func(string) string {
+		return map[string]string{"azure": `{"value":[]}`, "tidbcloud": `{}`}[l.fault.Cloud]
 	})
 }
