@@ -30,10 +30,11 @@ type PruneOptions struct {
 type PruneResult struct {
 	// Spec is the endpoint's [Endpoint.FullSpec].
 	Spec Spec
-	// Deleted is what the call has deleted, even if Err is set.
+	// Deleted is what the call has deleted. If Err is set, such a deletion may be unfinished or may have failed.
 	Deleted Deleted
 	// Err is the error that [Client.Disconnect] would return, such as [ErrMismatch] if the endpoint has been handed over
-	// or re-created since the list. It matches [CodeConflict] if the endpoint became wanted too late to be kept.
+	// since the list. It matches [CodeConflict] if the call of wanted after the deletion has returned the endpoint.
+	// Prune cannot report that if wanted fails or the context has ended.
 	Err error
 }
 
@@ -50,9 +51,10 @@ type PruneResult struct {
 // which gives [ErrInvalidArgument]. It starts no batch in these cases:
 //
 //   - wanted has failed, or has returned a spec without a valid ID, which gives ErrInvalidArgument.
-//   - The deadline is less than ConfirmAfter away, which gives [ErrInterrupted].
+//   - The deadline is less than ConfirmAfter away, or less than twice that before the wait, which gives [ErrInterrupted].
 //   - A deletion has failed halfway. It can leave a registration, which has no owner, so the next Prune misses it.
-//     To delete that registration, pass the result's Spec to [Client.Disconnect], or run [Client.Audit].
+//     To delete that registration, run [Client.Audit]. If you still do not want the endpoint, you can also pass the
+//     result's Spec to [Client.Disconnect], which would delete a successor too.
 //
 // Any other failed deletion does not stop the rest. Each deletion that was attempted has a result, in the order of
 // [Client.List]. The error is nil only if none has failed and none remains. It reports one failed deletion, so log the

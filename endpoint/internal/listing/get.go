@@ -11,7 +11,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 )
 
-// Get implements endpoint.Client.Get. The entry has no Endpoint if TiDB Cloud could not be read.
+// Get implements endpoint.Client.Get. The entry has no Endpoint if the error comes without a result.
 func Get(ctx context.Context, c *remote.Client, spec model.Spec) (_ Entry, err error) {
 	ctx, end := c.StartSpan(ctx, "Client.Get")
 	defer end(&err)

@@ -79,10 +79,10 @@ func (l *lister) listOwned(ctx context.Context) []inventory.Instance {
 		listed[inventory.Key(e.ID)] = true
 	}
 	omitted := func(e Entry) bool { return e.Err == nil && !listed[inventory.Key(e.Endpoint.ID)] }
-	if len(l.problems) == 0 && slices.ContainsFunc(l.entries, omitted) {
-		return l.listOwnedOnce(ctx)
+	if len(l.problems) > 0 || !slices.ContainsFunc(l.entries, omitted) {
+		return owned
 	}
-	return owned
+	return append(owned, slices.DeleteFunc(l.listOwnedOnce(ctx), func(e inventory.Instance) bool { return listed[inventory.Key(e.ID)] })...)
 }
 
 func (l *lister) listOwnedOnce(ctx context.Context) []inventory.Instance {

@@ -2,6 +2,7 @@ package listing_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"path"
 	"slices"
@@ -24,12 +25,13 @@ var (
 	missingCluster = simulator.Fault{Cloud: "tidbcloud", Status: http.StatusNotFound, Code: "49900004"}
 )
 
-// site has the owned endpoint orders. It counts requests, and can empty lists of registrations and of private endpoints.
+// site has the owned endpoint orders. It counts requests, and can falsify lists.
 type site struct {
 	*endpointtest.Clouds
-	t                           *testing.T
-	emptyLists, emptyAzureLists atomic.Int64 // the numbers that are still to come
-	azure, tidb                 atomic.Int64
+	t             *testing.T
+	emptyLists    atomic.Int64        // the number of empty lists of registrations that are still to come
+	editAzureList func(string) string // changes the next list of private endpoints
+	azure, tidb   atomic.Int64
 }
 
 func atSite(t *testing.T, name string, state simulator.EndpointState, test func(*testing.T, *site)) {
@@ -62,8 +64,9 @@ func (s *site) Do(req *policy.Request) (*http.Response, error) {
 	if resp.StatusCode == http.StatusOK && path.Base(target) == "privateEndpointConnections" && s.emptyLists.Add(-1) >= 0 {
 		return fixture.EditBody(resp, func(string) string { return "{}" })
 	}
-	if path.Base(target) == "privateEndpoints" && s.emptyAzureLists.Add(-1) >= 0 {
-		return fixture.EditBody(resp, func(string) string { return `{"value":[]}` })
+	if edit := s.editAzureList; edit != nil && path.Base(target) == "privateEndpoints" {
+		s.editAzureList = nil
+		return fixture.EditBody(resp, edit)
 	}
 	return resp, nil
 }
@@ -130,6 +133,22 @@ func TestOneWrongResponseHidesNoEndpoint(t *testing.T) {
 	}
 }
 
+func TestRefreshReadsAMissingClusterAgain(t *testing.T) {
+	t.Parallel()
+	for times, want := range map[int]error{1: nil, 2: endpoint.ErrNotFound} {
+		atSite(t, fmt.Sprint(times, " wrong responses"), simulator.EndpointStateActive, func(t *testing.T, s *site) {
+			found, err := s.Client.Get(t.Context(), s.Spec, nil)
+			fixture.Check(t, err)
+			fault := missingCluster
+			fault.Path = "clusters/*"
+			s.inject(fault, times)
+			if err := found.Endpoint.Refresh(t.Context(), nil); !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		})
+	}
+}
+
 func TestFailedSecondReadIsAnError(t *testing.T) {
 	t.Parallel()
 	for call, read := range reads {
@@ -146,8 +165,10 @@ func TestFailedSecondReadIsAnError(t *testing.T) {
 			atSite(t, call+"/"+cloud, simulator.EndpointStateActive, func(t *testing.T, s *site) {
 				_, err := s.Client.Get(t.Context(), s.Spec, nil) // afterwards, no Digest challenge uses up Skip
 				fixture.Check(t, err)
-				if _, err := read(s, func() { disturb(s) }); !errors.Is(err, endpoint.ErrTemporary) {
-					t.Errorf("got %v, want ErrTemporary", err)
+				e, err := read(s, func() { disturb(s) })
+				want := map[bool]string{true: "<nil>", false: "orders (Unknown)"}[call == "List"] // an owner's list omits it
+				if e.String() != want || !errors.Is(err, endpoint.ErrTemporary) {
+					t.Errorf("got %v and %v, want %s and ErrTemporary", e, err, want)
 				}
 			})
 		}
@@ -202,8 +223,13 @@ func TestOwnersListIsReadAgainIfItLacksAnEntry(t *testing.T) {
 		entries, lists int
 		err            error
 	}{
-		"healthy":      {func(*site) {}, 2, 1, nil},
-		"empty list":   {func(s *site) { s.emptyAzureLists.Store(1) }, 2, 2, nil},
+		"healthy":    {func(*site) {}, 2, 1, nil},
+		"empty list": {func(s *site) { s.editAzureList = func(string) string { return `{"value":[]}` } }, 2, 2, nil},
+		"stale list": {func(s *site) {
+			s.editAzureList = func(body string) string {
+				return strings.ReplaceAll(body, "privateEndpoints/orders", "privateEndpoints/other")
+			}
+		}, 2, 2, nil},
 		"denied list":  {denial(list), 1, 1, endpoint.ErrPermission},
 		"denied entry": {denial("privateEndpoints/theirs"), 2, 1, endpoint.ErrPermission},
 	} {

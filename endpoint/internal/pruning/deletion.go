@@ -27,18 +27,22 @@ type deletion struct {
 	request   Request
 	remaining []*remote.Endpoint // not attempted yet
 	results   []Result
+	unchecked []Result // the last batch, until the caller's records have been read again
 }
 
 // run makes the deletions, and returns the error of the call.
 func (d *deletion) run(ctx context.Context) error {
 	stopped := d.deleteBatches(ctx)
 	failed := mostSerious(d.results)
-	if errors.Is(failed, failure.ErrInterrupted) && errors.Is(stopped, ctx.Err()) {
+	if errors.Is(failed, failure.ErrInterrupted) {
 		stopped = nil // a joined error would lose the name of the call that finishes the deletion
 	}
 	err := errs.JoinProblems(opPrune, d.request.Scope.Owner, failed, stopped)
+	if len(d.unchecked) > 0 {
+		err = errs.WithNote(err, "the last batch may have deleted an endpoint that has become wanted, so compare the results with your records")
+	}
 	if len(d.results) > 0 && len(d.remaining) > 0 {
-		return errs.WithNote(err, fmt.Sprintf("unwanted endpoints that were not attempted: %d", len(d.remaining)))
+		err = errs.WithNote(err, fmt.Sprintf("unwanted endpoints that were not attempted: %d", len(d.remaining)))
 	}
 	return err
 }
@@ -48,23 +52,22 @@ func (d *deletion) deleteBatches(ctx context.Context) error {
 	if err := d.outwaitStaleOwners(ctx); err != nil {
 		return err
 	}
-	var previous []Result
 	for {
 		wanted, err := d.request.readWanted(ctx)
 		if err != nil {
 			return err
 		}
 		d.remaining = wanted.removeFrom(d.remaining)
-		// No later call finds a registration without its private endpoint, and the next batch would leave more.
-		halfDone := slices.ContainsFunc(previous, Result.lostPrivateEndpoint)
-		markConflicts(previous, wanted)
+		halfDone := slices.ContainsFunc(d.unchecked, Result.halfDone) // the next batch would probably leave more
+		markConflicts(d.unchecked, wanted)
+		d.unchecked = nil
 		if halfDone || len(d.remaining) == 0 {
 			return nil
 		}
 		if err := d.requireTime(ctx, d.client.ConfirmAfter()); err != nil {
 			return err
 		}
-		previous = d.deleteBatch(ctx)
+		d.unchecked = d.deleteBatch(ctx)
 	}
 }
 
@@ -108,27 +111,38 @@ func (d *deletion) deleteBatch(ctx context.Context) []Result {
 	return batch
 }
 
-// markConflicts reports the endpoints that became wanted too late to be kept. It also replaces the error of an
-// unfinished deletion, whose remedy would delete the endpoint after the caller has connected it again.
+// markConflicts reports the endpoints that became wanted too late to be kept.
 func markConflicts(batch []Result, wanted idSet) {
 	for i, r := range batch {
-		if lost := r.Err == nil || r.Effects.MayHaveDeleted(); lost && wanted.has(r.Spec.EndpointID) {
-			batch[i].Err = failure.Advise(&failure.Error{
-				Op: errs.OpDisconnect, Resource: r.Spec.EndpointID.String(), Err: failure.CodeConflict,
-				Found: "it became wanted after its deletion had started, which was too late to keep it",
-			}, "connect it again[ with {Client.Connect}]")
+		if lost := r.Err == nil || r.halfDone(); lost && wanted.has(r.Spec.EndpointID) {
+			batch[i].Err = r.conflict()
 		}
 	}
 }
 
-// lostPrivateEndpoint reports whether the result has an error that no later call would report.
-func (r Result) lostPrivateEndpoint() bool {
-	return r.Err != nil && r.Effects.PrivateEndpoint != effects.NotDeleted
+// conflict returns the error for a wanted endpoint that was deleted. It drops the remedy of an unfinished deletion,
+// which would delete the endpoint after the caller has connected it again.
+func (r Result) conflict() error {
+	conflict := &failure.Error{
+		Op: errs.OpDisconnect, Resource: r.Spec.EndpointID.String(), Err: failure.CodeConflict,
+		Found: "it became wanted after its deletion had started, which was too late to keep it",
+	}
+	if r.Err == nil {
+		return failure.Advise(conflict, "connect it again[ with {Client.Connect}]")
+	}
+	failure.AddNote(conflict, "the deletion has not finished: "+errs.Found(r.Err))
+	return failure.Advise(conflict, "connect it again, and replace what remains of it[ (use {Spec.MaxReplacements})]")
 }
 
-// mostSerious returns the error of one result, or nil. It prefers an error that no later call would report.
+// halfDone reports whether a deletion has failed after it may have changed a cloud. No later call may find what remains.
+func (r Result) halfDone() bool {
+	intact := errs.OperationFailed(r.Err) && r.Effects.Registration == effects.NotDeleted // Azure has accepted the request, but kept the endpoint
+	return r.Err != nil && r.Effects.MayHaveDeleted() && !intact
+}
+
+// mostSerious returns the error of one result, or nil. It prefers an error that a later call might not repeat.
 func mostSerious(results []Result) error {
-	i := slices.IndexFunc(results, Result.lostPrivateEndpoint)
+	i := slices.IndexFunc(results, Result.halfDone)
 	if i < 0 {
 		i = slices.IndexFunc(results, func(r Result) bool { return r.Err != nil })
 	}

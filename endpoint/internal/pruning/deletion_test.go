@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,8 +40,12 @@ func TestChangesDuringTheCall(t *testing.T) {
 	run(t, "wanted and half deleted", 1, 1, func(t *testing.T, p *portal) {
 		p.inject(registrationsStay)
 		p.storeAtRead(afterFirstBatch, "old-000")
-		_, err := p.prune(t.Context(), nil)
-		wantError(t, err, endpoint.CodeConflict, "connect it again")
+		results, err := p.prune(t.Context(), nil)
+		wantError(t, err, endpoint.CodeConflict, "the deletion has not finished", "use Spec.MaxReplacements")
+		p.Simulator.ClearFaults()
+		results[0].Spec.MaxReplacements = 1
+		_, err = p.Client.Connect(t.Context(), results[0].Spec, nil)
+		fixture.Check(t, err)
 	})
 	run(t, "wanted and deleted by somebody else", 1, 1, func(t *testing.T, p *portal) {
 		p.beforeRead = func(n int) error {
@@ -94,6 +99,28 @@ func TestFailedDeletions(t *testing.T) {
 		wantResults(t, results[:2], "old-000 azure tidbcloud", "old-001 Locked")
 		p.wantLeft([]string{"kept-000", "old-001"})
 	})
+	run(t, "a failed operation stops no other batch", 1, 51, func(t *testing.T, p *portal) {
+		fixture.Check(t, p.Simulator.FailNextOperation(p.spec("old-000").ID().String(), "no capacity"))
+		_, err := p.prune(t.Context(), &endpoint.PruneOptions{MaxDeletions: new(51)})
+		wantError(t, err, endpoint.CodeOperationFailed, "old-000")
+		p.wantLeft([]string{"kept-000", "old-000"})
+	})
+	run(t, "a failed operation after the registration is deleted", 1, 0, func(t *testing.T, p *portal) {
+		fixture.Check(t, p.Simulator.FailNextOperation(p.spec(p.add("declined", owner, simulator.EndpointStateRejected)).ID().String(), "no capacity"))
+		p.storeAtRead(afterFirstBatch, "declined")
+		results, _ := p.prune(t.Context(), nil)
+		wantResults(t, results, "declined azure tidbcloud Conflict")
+	})
+	run(t, "notes only concern unfinished work", 1, 1, func(t *testing.T, p *portal) {
+		p.lock("old-000")
+		tooShort, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for _, ctx := range []context.Context{tooShort, t.Context()} {
+			if _, err := p.prune(ctx, nil); err == nil || strings.Contains(err.Error(), "not attempted") || strings.Contains(err.Error(), "last batch") {
+				t.Errorf("got %v, want an error without a note", err)
+			}
+		}
+	})
 	run(t, "a lock hides no lost endpoint", 2, 2, func(t *testing.T, p *portal) {
 		p.lock("old-000")
 		p.storeAtRead(afterFirstBatch, "old-001")
@@ -111,6 +138,18 @@ func TestFailedDeletions(t *testing.T) {
 		if got := p.orphans(); got != 48 {
 			t.Errorf("got %d orphaned registrations, want 48", got)
 		}
+	})
+	run(t, "a lock hides no registration that others have orphaned", 2, 2, func(t *testing.T, p *portal) {
+		p.lock("old-000")
+		p.atRead(beforeFirstBatch, func() {
+			_, err := p.Azure.BeginDeletePrivateEndpoint(t.Context(), p.spec("old-001").ID(), nil)
+			fixture.Check(t, err)
+			time.Sleep(time.Minute)
+			p.inject(registrationsStay)
+		})
+		results, err := p.prune(t.Context(), nil)
+		wantError(t, err, endpoint.ErrTemporary, "old-001")
+		wantResults(t, results, "old-000 Locked", "old-001 tidbcloud Unavailable")
 	})
 	run(t, "an audit deletes the registration that stays", 1, 1, func(t *testing.T, p *portal) {
 		p.inject(registrationsStay)
@@ -133,7 +172,7 @@ func TestFailedDeletions(t *testing.T) {
 		p.lock("old-000")
 		p.beforeRead = func(n int) error { return map[int]error{afterFirstBatch: down}[n] }
 		results, err := p.prune(t.Context(), nil)
-		wantError(t, err, down)
+		wantError(t, err, down, "compare the results with your records")
 		wantError(t, err, endpoint.CodeLocked)
 		wantResults(t, results, "old-000 Locked", "old-001 azure tidbcloud")
 	})
@@ -158,10 +197,23 @@ func TestEndOfTheContext(t *testing.T) {
 		defer cancel()
 		p.atRead(beforeFirstBatch, func() { time.AfterFunc(8*time.Second, cancel) })
 		results, err := p.prune(ctx, &endpoint.PruneOptions{MaxDeletions: new(51)})
-		wantError(t, err, context.Canceled, "Client.Disconnect")
+		wantError(t, err, context.Canceled, "Client.Disconnect", "compare the results with your records")
 		if len(results) != 50 || p.reads != beforeFirstBatch {
 			t.Errorf("got %d results and %d reads of the records, want one batch and no later read", len(results), p.reads)
 		}
+	})
+	run(t, "canceled after a failure", 1, 1, func(t *testing.T, p *portal) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		p.lock("old-000")
+		p.beforeRead = func(n int) error {
+			if n == afterFirstBatch {
+				cancel()
+			}
+			return ctx.Err()
+		}
+		_, err := p.prune(ctx, nil)
+		wantError(t, err, endpoint.CodeLocked, "read wanted endpoints of "+owner+": context canceled")
 	})
 	run(t, "no time for the wait and a batch", 1, 1, func(t *testing.T, p *portal) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*p.Client.ConfirmAfter())

@@ -102,13 +102,13 @@ func distinct(listed []listing.Entry) (endpoints []*remote.Endpoint) {
 func (r Request) checkLimit(unwanted, owned, wanted int) error {
 	var reason string
 	switch limit := r.MaxDeletions; {
+	case wanted == 0 && (limit == nil || *limit != unwanted):
+		// Otherwise, the usual limit of a scheduled job would let an empty database delete everything.
+		reason = "because the list of wanted endpoints is empty"
 	case limit == nil && unwanted > owned/2:
 		reason = "which is more than half"
 	case limit != nil && unwanted > *limit:
 		reason = fmt.Sprintf("which is more than the limit of %d", *limit)
-	case limit != nil && wanted == 0 && unwanted != *limit:
-		// Otherwise, the usual limit of a scheduled job would let an empty database delete everything.
-		reason = "and the list of wanted endpoints is empty"
 	default:
 		return nil
 	}

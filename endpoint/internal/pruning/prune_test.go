@@ -95,7 +95,7 @@ func TestLimit(t *testing.T) {
 	}{
 		"half":                     {2, 2, nil, ""},
 		"more than half":           {2, 3, nil, "3 of 5 endpoints are unwanted, which is more than half"},
-		"the last one":             {0, 1, nil, "1 of 1 endpoints are unwanted, which is more than half"},
+		"the last one":             {0, 1, nil, "1 of 1 endpoints are unwanted, because the list of wanted endpoints is empty"},
 		"at the limit":             {1, 3, new(3), ""},
 		"below the limit":          {1, 3, new(20), ""},
 		"above the limit":          {4, 2, new(1), "more than the limit of 1"},

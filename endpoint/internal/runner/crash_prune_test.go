@@ -31,7 +31,7 @@ func TestPruneCrashMatrix(t *testing.T) {
 		wanted := func(context.Context) ([]endpoint.Spec, error) { return []endpoint.Spec{kept}, nil }
 		results, failed := w.Client.Prune(ctx, kept.Owner, kept.ID().SubscriptionID, wanted, nil)
 		for _, result := range results {
-			if result.Err != nil && result.Deleted.PrivateEndpoint {
+			if result.Err != nil && result.Deleted != (endpoint.Deleted{}) {
 				unfinished = append(unfinished, result.Spec)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -72,15 +73,18 @@ func (d difference) exception() string {
 }
 
 // connected lists the situations in which both clouds show the endpoint as accepted at the spec's node group.
-var connected = []string{"Active", "accepted since", "paused since", "resumed since", "locked"}
+var connected = []string{"Active", "accepted since", "paused since", "resumed since", "locked", "WrongAddress"}
 
 // wrongResponseException is exception for one wrong 404 or one empty list.
 func (d difference) wrongResponseException() string {
 	emptied, collection := d.fault.Status == emptyList, path.Base(d.fault.Path)
 	listsRegistrations := slices.Contains([]string{"Client.List", "Export", "EndpointService.NewListEndpointsPager"}, d.call)
 	sameEffect := d.got.inClouds().only() && d.want.inClouds().only()
+	audits := d.call == "Client.Audit" || d.call == "Client.DeleteFindings"
 	showsActive := slices.Contains(slices.Collect(maps.Values(d.got)), string(endpoint.StateActive))
 	switch {
+	case d.got.only() && d.want.only("PrivateIPAddress"):
+		return "an empty IP address means that it is unknown"
 	case emptied && listsRegistrations:
 		return "nothing contradicts a list of registrations that omits an entry, so a second read would double every list"
 	case emptied && !d.withAzure:
@@ -93,6 +97,10 @@ func (d difference) wrongResponseException() string {
 		return "a plan's warnings are hints"
 	case d.situation == "WrongAddress" && path.Base(path.Dir(d.fault.Path)) == "networkInterfaces":
 		return "without its network interface, an endpoint's IP address is unknown, as it is for a narrow role"
+	case audits && d.fault.Cloud == "azure" && (d.situation == "Rejected" || d.situation == "WrongAddress"):
+		return "an audit can miss a broken endpoint, which then stays"
+	case strings.Contains(d.call, "Plan") && d.situation == "WrongAddress" && sameEffect && !showsActive:
+		return "a plan believes one read of a broken endpoint, because applying it reads again"
 	case d.situation == "resumed since" && d.got.only("State") && showsActive:
 		return "a second read has also updated the cluster's state"
 	case !slices.Contains(connected, d.situation) && !showsActive && (sameEffect || d.want[".Err"] != ""):
