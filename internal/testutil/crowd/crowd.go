@@ -56,6 +56,7 @@ func (t *Transport) Do(req *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
+// list is a page of a list.
 type list struct {
 	Value    []json.RawMessage `json:"value"`
 	NextLink string            `json:"nextLink,omitempty"`

@@ -17,6 +17,7 @@ func (s *State) Add(r Resource) {
 	case !slices.Contains(b.Parent.Base().Parts, r):
 		b.Parent.Base().join(r)
 	}
+	b.Group.tracked = nil
 	s.UpdateReferences(r)
 	r.Occupy(s)
 	for _, p := range b.Parts {
@@ -70,6 +71,7 @@ func (s *State) Detach(at time.Time, r Resource) {
 	r.Vacate(s)
 	s.setTargets(r, nil)
 	s.Drop(r)
+	b.Group.tracked = nil
 	if b.Parent == nil {
 		delete(b.Group.members, b.Key)
 		return

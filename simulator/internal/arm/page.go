@@ -2,7 +2,9 @@ package arm
 
 import (
 	"encoding/base64"
+	"iter"
 	"net/url"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -33,10 +35,20 @@ type pageWire struct {
 	NextLink string `json:"nextLink,omitzero"`
 }
 
-// newPage reads $filter, $top and $skiptoken. simulated says which filters there are, and
+// newPage returns the page that $skiptoken selects.
+func (c *Call) newPage() (*page, *Error) {
+	query, _ := url.ParseQuery(c.Req.Query) // a malformed parameter is not there
+	after, invalid := base64.StdEncoding.DecodeString(query.Get("$skiptoken"))
+	if invalid != nil {
+		return nil, GatewayError(400, "InvalidSkipToken", "The skip token '"+query.Get("$skiptoken")+"' is not valid.") // assumed
+	}
+	return &page{call: c, query: query, top: resourcesPage, after: string(after), shown: pageWire{Value: []any{}}}, nil
+}
+
+// newFilteredPage also reads $filter and $top. simulated says which filters there are, and
 // knows which of the parsed ones.
-func (c *Call) newPage(simulated string, knows func(*filter.Filter) bool) (*page, *Error) {
-	p, err := c.plainPage()
+func (c *Call) newFilteredPage(simulated string, knows func(*filter.Filter) bool) (*page, *Error) {
+	p, err := c.newPage()
 	if err != nil {
 		return nil, err
 	}
@@ -50,16 +62,25 @@ func (c *Call) newPage(simulated string, knows func(*filter.Filter) bool) (*page
 	return p, nil
 }
 
-// plainPage reads only $skiptoken.
-func (c *Call) plainPage() (*page, *Error) {
-	query, _ := url.ParseQuery(c.Req.Query) // a malformed parameter is not there
-	p := &page{call: c, query: query, top: resourcesPage, shown: pageWire{Value: []any{}}}
-	token, invalid := base64.StdEncoding.DecodeString(query.Get("$skiptoken"))
-	if invalid != nil {
-		return nil, GatewayError(400, "InvalidSkipToken", "The skip token '"+query.Get("$skiptoken")+"' is not valid.") // assumed
+// remaining returns the keys and the tracked resources that follow the previous page, in the call's
+// resource group or subscription. It searches for the first, so that reading all pages takes linear time.
+func (p *page) remaining() iter.Seq2[string, Resource] {
+	groups := []*ResourceGroup{p.call.Group}
+	if p.call.Group == nil {
+		groups = p.call.State.groupsOf(p.call.Sub)
 	}
-	p.after = string(token)
-	return p, nil
+	return func(yield func(string, Resource) bool) {
+		for _, g := range groups {
+			list := g.sortedTracked()
+			key := func(i int) string { return g.Key + "\n" + list[i].Base().Key }
+			first := sort.Search(len(list), func(i int) bool { return key(i) > p.after })
+			for i := first; i < len(list); i++ {
+				if !yield(key(i), list[i]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // add considers an element, which show returns, or nil if it does not pass the filter. It

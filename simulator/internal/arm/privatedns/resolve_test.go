@@ -20,7 +20,7 @@ const testNetwork = "/subscriptions/s/resourceGroups/g/providers/Microsoft.Netwo
 // addLinkedZone puts a zone into the world that is linked to testNetwork.
 func addLinkedZone(s *arm.State, name, policy string, completed bool) *zone {
 	id := "/subscriptions/s/resourceGroups/g/providers/Microsoft.Network/privateDnsZones/" + name
-	z := &zone{Meta: arm.Meta{Type: zones.Type, ID: id, Key: kernel.Lower(id), Name: name}}
+	z := &zone{Meta: arm.Meta{Type: zones.Type, ID: id, Key: kernel.Lower(id), Name: name, Group: &arm.ResourceGroup{}}}
 	s.Add(newSOA(s, z, time.Time{}))
 	s.Add(&virtualNetworkLink{Meta: arm.Below(z, links.Type, "l", time.Time{}), networkID: testNetwork, policy: policy, completed: completed})
 	return z
