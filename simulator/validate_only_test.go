@@ -39,8 +39,11 @@ func TestValidateOnlyIsABoolean(t *testing.T) {
 		"POST clusters/$C/tidbNodeGroups/$G/privateEndpointConnections": `{"endpointId":"$E"}`,
 	}
 	for request, body := range requests {
-		for value, want := range map[string]outcome{
-			"true": validated, "True": validated, "1": validated, "False": written, "0": written, "": written, "yes": rejected, "%20true": rejected,
+		for query, want := range map[string]outcome{
+			"validateOnly=true": validated, "validateOnly=True": validated, "validateOnly=1": validated,
+			"validateOnly=False": written, "validateOnly=0": written, "validateOnly=": written,
+			"validateOnly=yes": rejected, "validateOnly=%20true": rejected,
+			"validate_only=true": validated, "validate_only=false": written, "validate_only=yes": rejected,
 		} {
 			w := simtest.New(t, simulator.Durations{})
 			key := w.Sim.Account().APIKey
@@ -56,11 +59,11 @@ func TestValidateOnlyIsABoolean(t *testing.T) {
 				return []any{clusters, w.Sim.Snapshot().Connections}
 			}
 			before := state()
-			status, _ := w.TiDBAs(key, method, path+"?validateOnly="+value, expand(body))
+			status, _ := w.TiDBAs(key, method, path+"?"+query, expand(body))
 			journaled := lastRequest(w.Sim).ValidateOnly
 			w.Sim.Advance(time.Hour)
 			if got := (outcome{status, !reflect.DeepEqual(before, state()), journaled}); got != want {
-				t.Errorf("%s?validateOnly=%s: got %+v, want %+v", request, value, got, want)
+				t.Errorf("%s?%s: got %+v, want %+v", request, query, got, want)
 			}
 		}
 	}
@@ -87,7 +90,7 @@ func TestFaultsParseValidateOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	validation, _ := w.TiDB("POST", "privateEndpointConnections?validateOnly=True", "{}")
+	validation, _ := w.TiDB("POST", "privateEndpointConnections?validate_only=True", "{}")
 	registration, _ := w.TiDB("POST", "privateEndpointConnections?validateOnly=False", "{}")
 	if validation != 503 || registration != 502 {
 		t.Errorf("the validation got %d and the registration %d, want 503 and 502", validation, registration)

@@ -30,9 +30,9 @@ func (s *State) ValidatesOnly(r *kernel.Request) bool {
 // parseValidateOnly returns the parameter of a request to a route. That a value other than a
 // boolean is rejected with 400 is assumed.
 func (s *State) parseValidateOnly(route *route, query string) (bool, *apiError) {
-	value := kernel.QueryValue(query, "validateOnly")
-	if value == "" && s.Has(kernel.SettingsObeyed) {
-		value = kernel.QueryValue(query, "validate_only")
+	value := kernel.ValidateOnlyText(query)
+	if !s.Has(kernel.SettingsObeyed) {
+		value = kernel.QueryValue(query, "validateOnly") // saved requests ignored the other spelling
 	}
 	if value == "" || !slices.Contains(validatingRoutes, route.name()) {
 		return false, nil

@@ -43,11 +43,10 @@ func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpoi
 	p := body.Properties
 	pe.requestMessage = request.Properties.RequestMessage
 	if c.State.Has(kernel.SettingsObeyed) {
-		if p.IPVersionType != "" && !strings.EqualFold(p.IPVersionType, "IPv4") {
-			return arm.GatewayError(501, "NotSimulated", "The ipVersionType '"+p.IPVersionType+"' is not simulated. Use IPv4.")
+		if err := checkIPVersion(p.IPVersionType); err != nil {
+			return err
 		}
-		// That a request without a SKU keeps the current SKU is assumed.
-		pe.fixedPrice = strings.EqualFold(p.BillingSKU, "Fixed") || p.BillingSKU == "" && old != nil && old.fixedPrice
+		pe.fixedPrice = hasFixedPrice(p.BillingSKU, old)
 	}
 	if old != nil {
 		err = pe.keep(c, old, p.Subnet.ID, p.CustomNIC, request, manual)
@@ -68,6 +67,23 @@ func definePrivateEndpoint(c *arm.Call, pe *PrivateEndpoint, body *privateEndpoi
 		return err
 	}
 	return pe.defineAddresses(c, old, p.IPConfigurations)
+}
+
+// checkIPVersion returns an error for an endpoint that would have an IPv6 address.
+func checkIPVersion(version string) *arm.Error {
+	if version == "" || strings.EqualFold(version, "IPv4") {
+		return nil
+	}
+	return arm.GatewayError(501, "NotSimulated", "The ipVersionType '"+version+"' is not simulated. Use IPv4.")
+}
+
+// hasFixedPrice reports whether a PUT results in the billing SKU Fixed. A request without a SKU keeps
+// the current SKU (assumed), which older api-versions cannot specify.
+func hasFixedPrice(sku string, old *PrivateEndpoint) bool {
+	if sku == "" {
+		return old != nil && old.fixedPrice
+	}
+	return strings.EqualFold(sku, "Fixed")
 }
 
 // onlyConnection returns the one connection of the body.

@@ -121,7 +121,8 @@ func putConnection(c *arm.Call) kernel.Reply {
 		return c.Fail(arm.ErrMissingProperty("privateLinkServiceConnectionState", id))
 	}
 	state := body.Properties.State
-	if state.Status == "Removed" { // described, and offered by the Azure CLI; Azure's response is unknown
+	// The status is described and the Azure CLI offers it, but Azure's response is unknown.
+	if state.Status == "Removed" && c.State.Has(kernel.SettingsObeyed) {
 		return c.Fail(arm.GatewayError(501, "NotSimulated", "The connection status 'Removed' is not simulated. Delete the connection instead."))
 	}
 	if state.Status != Approved && state.Status != Rejected {
