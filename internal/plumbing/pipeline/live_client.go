@@ -1,6 +1,10 @@
 package pipeline
 
-import "net/http"
+import (
+	"net/http"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+)
 
 // goTransport is http.DefaultTransport before a test or the application replaces it.
 var goTransport, _ = http.DefaultTransport.(*http.Transport)
@@ -32,8 +36,20 @@ func (c liveClient) current() *http.Client {
 	return &client
 }
 
-// followDefault returns the transport that now stands for an earlier result of [SharedRoundTripper]. The end of
-// a mock changes nothing, so that a client that was created for a test stays off the real clouds.
+// Frozen turns a result of [WithoutResending] back into an *http.Client, which keeps the guard but no longer
+// follows a mock. It returns any other transport unchanged.
+func Frozen(transport policy.Transporter) policy.Transporter {
+	if live, ok := transport.(liveClient); ok {
+		return live.current()
+	}
+	return transport
+}
+
+// followDefault returns the transport that now stands for an earlier result of [SharedRoundTripper].
+//
+// A client that was created under a mock keeps that mock if its end restores Go's own transport. If it restores
+// the application's clone or wrapper, which cannot be told from another mock, requests follow that transport
+// to the real clouds, as those of net/http do.
 func followDefault(earlier http.RoundTripper) http.RoundTripper {
 	current, plain := http.DefaultTransport.(*http.Transport)
 	switch {

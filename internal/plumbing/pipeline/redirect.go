@@ -3,7 +3,6 @@ package pipeline
 import (
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 
@@ -43,15 +42,10 @@ func WithoutResending(transport policy.Transporter) policy.Transporter {
 	if !ok || client == nil {
 		return transport
 	}
-	live := newLiveClient(client, func(next *http.Request, via []*http.Request) error {
+	return newLiveClient(client, func(next *http.Request, via []*http.Request) error {
 		if err := NoResending(next, via); err != nil || client.CheckRedirect == nil {
 			return err
 		}
 		return client.CheckRedirect(next, via)
 	})
-	// On Service Fabric, azidentity accepts only an *http.Client, whose transport it copies to pin a certificate.
-	if os.Getenv("IDENTITY_SERVER_THUMBPRINT") != "" {
-		return live.current()
-	}
-	return live
 }
