@@ -2,6 +2,7 @@ package privatelink_test
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/cloud"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -82,5 +84,39 @@ func TestAuxiliaryTenantGetsItsOwnToken(t *testing.T) {
 	}
 	if got := azure.headers[0].Get("X-Ms-Authorization-Auxiliary"); got != "Bearer token-other" {
 		t.Errorf("the auxiliary tenant got %q, want its own token", got)
+	}
+}
+
+// scopeRecorder is a credential that records the scopes of its last token.
+type scopeRecorder struct{ scopes []string }
+
+func (r *scopeRecorder) GetToken(ctx context.Context, options policy.TokenRequestOptions) (azcore.AccessToken, error) {
+	r.scopes = options.Scopes
+	return tenantCredential{}.GetToken(ctx, options)
+}
+
+func TestTokenIsForTheCloudsAudience(t *testing.T) {
+	t.Parallel()
+	custom := cloud.Configuration{Services: map[cloud.ServiceName]cloud.ServiceConfiguration{
+		cloud.ResourceManager: {Endpoint: "https://management.example.com", Audience: "https://audience.example.com"},
+	}}
+	for want, configuration := range map[string]cloud.Configuration{
+		"https://management.core.windows.net//.default":       {},
+		"https://management.core.chinacloudapi.cn//.default":  cloud.AzureChina,
+		"https://management.core.usgovcloudapi.net//.default": cloud.AzureGovernment,
+		"https://audience.example.com/.default":               custom,
+	} {
+		var options privatelink.ClientOptions
+		options.Cloud = configuration
+		options.Transport = &script{replies: []reply{{line: "GET /subscriptions/" + subscription + "/providers/Microsoft.Network/privateEndpoints", status: 200, body: `{"value":[]}`}}}
+		var credential scopeRecorder
+		client, err := privatelink.NewClient(&credential, &options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = client.NewListPrivateEndpointsPager(subscription, nil).NextPage(t.Context())
+		if err != nil || !slices.Equal(credential.scopes, []string{want}) {
+			t.Errorf("got %v and the scopes %q, want %s", err, credential.scopes, want)
+		}
 	}
 }
