@@ -28,6 +28,23 @@ func TestRemovalsCountTowardTheSizeLimit(t *testing.T) {
 	}
 }
 
+func TestSetSupersededOnlyChangesMembersOfAFullFleet(t *testing.T) {
+	t.Parallel()
+	var f Fleet
+	removal := play(t, "a remove")
+	for i := range model.MaxSpecs - 1 {
+		f.init().members[strconv.Itoa(i)] = removal
+	}
+	last, extra := removal.Spec(), removal.Spec()
+	last.EndpointID.Name, extra.EndpointID.Name = "last", "extra"
+	changed := last
+	changed.MaxReplacements = 3
+	f.SetSuperseded(last, extra, changed)
+	if got, _ := f.engine.members[last.Key()].wanted(); f.Len() != model.MaxSpecs || got.MaxReplacements != 3 {
+		t.Errorf("got %d members and MaxReplacements %d, want %d and 3", f.Len(), got.MaxReplacements, model.MaxSpecs)
+	}
+}
+
 // A removal could delete somebody else's endpoint if loading a record widened its claim.
 func TestLoadedLedgerClaimsOnlyWhatWasOwned(t *testing.T) {
 	t.Parallel()
