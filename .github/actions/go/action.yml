@@ -11,7 +11,7 @@ runs:
   using: composite
   steps:
     - id: go
-      uses: actions/setup-go@v6
+      uses: actions/setup-go@v7
       with:
         go-version: ${{ inputs.version }}
         check-latest: true
