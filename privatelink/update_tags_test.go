@@ -71,7 +71,7 @@ func TestRemoveTags(t *testing.T) {
 		"removed and added": {tags{"ENV": "prod"}, tags{"env": "test"}, []string{"env"}, tags{"env": "test"}},
 	} {
 		azure := &script{replies: []reply{taggedEndpoint(test.current), {line: "PUT " + endpointPath, status: 200, body: endpointBody("Succeeded", "Approved")}}}
-		options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{RemoveTags: test.remove, IfTags: func(tags) bool { return true }}
+		options := &privatelink.BeginUpdatePrivateEndpointTagsOptions{RemoveTags: test.remove}
 		if _, err := newClient(azure).BeginUpdatePrivateEndpointTags(t.Context(), endpointID, test.add, options); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
