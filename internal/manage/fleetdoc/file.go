@@ -16,6 +16,7 @@ import (
 
 // Example is a valid fleet file, for help and error messages.
 const Example = `name: shop
+updateTags: true
 defaults:
   tags: {owner: platform}
 endpoints:
@@ -30,7 +31,7 @@ endpoints:
 type File struct {
 	Name       string   `json:"name,omitempty"`
 	Clusters   []string `json:"clusters,omitempty"`
-	UpdateTags *bool    `json:"updateTags,omitempty"` // nil means that the file has not decided
+	UpdateTags *bool    `json:"updateTags,omitempty"` // nil if the file omits it
 	Defaults   Entry    `json:"defaults,omitzero"`
 	Endpoints  []Entry  `json:"endpoints"`
 

@@ -118,6 +118,9 @@ func (p *parser) topLevel(f yamlfile.Field) error {
 		}
 		return err
 	case "updateTags":
+		if yamlfile.IsNull(f.Value) {
+			return nil // an empty value, as from a template, is not false
+		}
 		p.fleet.UpdateTags = new(bool)
 		return p.decode(f, p.fleet.UpdateTags)
 	case "clusters":

@@ -15,14 +15,14 @@ import (
 
 func TestParseFleet(t *testing.T) {
 	t.Parallel()
-	two := &File{Name: "shop", Defaults: Entry{Tags: map[string]string{"owner": "platform"}}, Endpoints: []Entry{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}}}
+	two := &File{Name: "shop", UpdateTags: new(true), Defaults: Entry{Tags: map[string]string{"owner": "platform"}}, Endpoints: []Entry{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}}}
 	for name, test := range map[string]struct {
 		text string
 		want *File
 		err  string
 	}{
 		"example": {Example, two, ""},
-		"JSON":    {`{"name":"shop","defaults":{"tags":{"owner":"platform"}},"endpoints":[{"endpoint":"orders","subnet":"orders-vnet\/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
+		"JSON":    {`{"name":"shop","updateTags":true,"defaults":{"tags":{"owner":"platform"}},"endpoints":[{"endpoint":"orders","subnet":"orders-vnet\/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
 		"IDs as numbers": {
 			"endpoints:\n- {endpoint: 007, cluster: 10770867138685000000123, nodeGroup: 1_000, maxReplacements: 2}\n",
 			&File{Endpoints: []Entry{{Endpoint: "007", Cluster: "10770867138685000000123", NodeGroup: "1_000", MaxReplacements: 2}}}, "",
@@ -46,6 +46,8 @@ func TestParseFleet(t *testing.T) {
 			"Update_Tags: 'true'\nEndpoints:\n- {ENDPOINT: a, resource-group: g, maxReplacements: '2', tags: {IP: x}}\n",
 			&File{UpdateTags: new(true), Endpoints: []Entry{{Endpoint: "a", ResourceGroup: "g", MaxReplacements: 2, Tags: map[string]string{"IP": "x"}}}}, "",
 		},
+		"empty updateTags":   {"updateTags:\n", &File{}, ""},
+		"false updateTags":   {"updateTags: false\n", &File{UpdateTags: new(false)}, ""},
 		"clusters":           {"Clusters: [10770867138685000000123, ' prod ']", &File{Clusters: []string{"10770867138685000000123", "prod"}}, ""},
 		"empty cluster":      {"clusters: [a, '']", nil, "at line 1: item 2 is empty"},
 		"one cluster":        {"clusters: prod", nil, "must be a list"},
