@@ -101,6 +101,10 @@ func TestFindOrNew(t *testing.T) {
 			situation{endpoints: have(working("a"), atOtherCluster("b")), properties: locate.Properties{Subnet: "SUBNET"}},
 			fails("has the same name, subnet and cluster"),
 		},
+		"no namesake needs no read of TiDB Cloud": {
+			situation{properties: locate.Properties{Subnet: "SUBNET"}, flags: locate.Names{Cluster: "404"}},
+			selects("network"),
+		},
 		"existing duplicate": {
 			situation{endpoints: have(working("a"), working("network")), properties: locate.Properties{Subnet: "SUBNET"}},
 			selects("network"),

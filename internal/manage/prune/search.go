@@ -4,16 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"iter"
 	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/internal/clouds/inventory"
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
-	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/pipeline"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
@@ -133,38 +129,6 @@ func (f Fleet) registrations(ctx context.Context, clusters []string, allProjects
 		return r, err
 	}
 	return r, nil
-}
-
-// Namesakes yields the index of a spec with each ID that its cluster lists under its name and subscription. A part
-// of TiDB Cloud that cannot be read soon is skipped, so that it does not delay the other clusters.
-func (f Fleet) Namesakes(ctx context.Context, specs []endpoint.Spec) iter.Seq2[int, privatelink.PrivateEndpointID] {
-	return func(yield func(int, privatelink.PrivateEndpointID) bool) {
-		if len(specs) == 0 {
-			return
-		}
-		key := func(cluster string, id privatelink.PrivateEndpointID) string {
-			return strings.ToLower(cluster + "/" + id.SubscriptionID + "/" + id.Name)
-		}
-		clusters, byName := map[string]bool{}, map[string][]privatelink.PrivateEndpointID{}
-		for _, spec := range specs {
-			clusters[spec.NodeGroup.Cluster] = true
-		}
-		optional, cancel := pipeline.Optional(ctx) // it must leave a short deadline to the entries
-		defer cancel()
-		brief, cancel := context.WithTimeout(pipeline.RetryOnce(optional), 20*time.Second)
-		defer cancel()
-		registered, _ := f.registrations(brief, slices.Sorted(maps.Keys(clusters)), false)
-		for _, r := range registered.all {
-			byName[key(r.ClusterID, r.id)] = append(byName[key(r.ClusterID, r.id)], r.id)
-		}
-		for i, spec := range specs {
-			for _, id := range byName[key(spec.NodeGroup.Cluster, spec.EndpointID)] {
-				if !yield(i, id) {
-					return
-				}
-			}
-		}
-	}
 }
 
 // need determines which failures to read a resource group also fail the search.
