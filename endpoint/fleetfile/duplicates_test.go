@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +69,34 @@ func TestSilentClusterOfTheDefaultProjectIsCheckedAtOnce(t *testing.T) {
 	})
 }
 
+func TestOneBadResponseHidesNoDuplicate(t *testing.T) {
+	t.Parallel()
+	for path, fault := range map[string]simulator.Fault{
+		projectLists: silent,
+		"/subscriptions/*/resourceGroups/apps/providers/Microsoft.Network/privateEndpoints/orders": {Status: http.StatusNotFound, Code: "ResourceGroupNotFound"},
+	} {
+		t.Run(fault.String(), func(t *testing.T) {
+			test(t, simulator.Options{}, func(f fixture) {
+				f.addNamesakes(f.Spec.NodeGroup.Cluster, "orders")
+				f.inject(fault, path, 1)
+				f.wantDuplicate(f.shop("orders"), `fleet file entry 1 ("orders"):`)
+			})
+		})
+	}
+}
+
+// An unnamed file continues after a failed read of its endpoints.
+func TestRegisteredEntryIsNoDuplicate(t *testing.T) {
+	test(t, simulator.Options{}, func(f fixture) {
+		file := f.shop("orders")
+		file.Name = ""
+		f.apply(file, fleetfile.PlanOptions{})
+		f.addNamesakes(f.Spec.NodeGroup.Cluster, "orders")
+		f.inject(unavailable, "/subscriptions/*/resourceGroups/"+f.Spec.SubnetID.ResourceGroupName+"/providers/Microsoft.Network/privateEndpoints/**", 4)
+		f.equal(fleetfile.Summary{Unchanged: 1}, f.plan(file, fleetfile.PlanOptions{}).Summary)
+	})
+}
+
 func TestUncheckedEntriesAreReported(t *testing.T) {
 	t.Parallel()
 	const warning = `%s: not checked for a duplicate in another resource group, because the endpoints of cluster %s could not be listed (error code %s); ` +
@@ -75,15 +104,14 @@ func TestUncheckedEntriesAreReported(t *testing.T) {
 	for name, tt := range map[string]struct {
 		fault simulator.Fault
 		code  endpoint.Code
-		tries int
 		delay time.Duration
 	}{
-		"silent":      {silent, endpoint.CodeUnavailable, 1, 5 * time.Second},
-		"unavailable": {unavailable, endpoint.CodeUnavailable, 2, 0},
+		"silent":      {silent, endpoint.CodeUnavailable, 10 * time.Second},
+		"unavailable": {unavailable, endpoint.CodeUnavailable, 0},
 	} {
 		t.Run(name+" list", func(t *testing.T) {
 			test(t, simulator.Options{}, func(f fixture) {
-				f.inject(tt.fault, projectLists, tt.tries)
+				f.inject(tt.fault, projectLists, 2)
 				file := f.shop("b", "a", "stated")
 				file.Endpoints[2].ResourceGroup = f.Spec.SubnetID.ResourceGroupName
 				start := time.Now()

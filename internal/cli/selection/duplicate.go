@@ -29,8 +29,8 @@ func optionalSearch(ctx context.Context) (context.Context, context.CancelFunc) {
 // can connect an endpoint without listing the subscription.
 func rejectDuplicate(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
 	found := namesakesOfNew(ctx, s, spec)
-	if errors.Is(found.azureErr, endpoint.ErrTemporary) {
-		s.Warn(fmt.Sprintf("%s: not checked for a duplicate in another resource group, because the subscription's endpoints could not be listed (error code %s); to select a group, pass --resource-group",
+	if failed := found.azureErr != nil && !errors.Is(found.azureErr, endpoint.ErrPermission); failed && ctx.Err() == nil {
+		s.Warn(fmt.Sprintf("%s: not checked for a duplicate in another resource group, because the subscription's endpoints could not be read (error code %s); to select a group, pass --resource-group",
 			spec.EndpointID.Name, endpoint.CodeOf(found.azureErr)))
 	}
 	if len(found.endpoints) == 0 {
@@ -55,7 +55,7 @@ func namesakesOfNew(ctx context.Context, s *session.Session, spec endpoint.Spec)
 	defer cancel()
 	ctx, id := pipeline.RetryOnce(ctx), spec.EndpointID
 	if _, err := inventory.Get(ctx, s.Azure, id); !errors.Is(err, endpoint.ErrNotFound) {
-		return namesakes{}
+		return namesakes{azureErr: err}
 	}
 	found := namesakes{name: id.Name}.inSubscription(ctx, s, id.SubscriptionID)
 	found.endpoints = slices.DeleteFunc(found.endpoints, func(e privatelink.PrivateEndpoint) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/manage/problem"
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
+	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
 )
 
 // sharedName is what an entry has in common with its namesakes in other resource groups.
@@ -40,7 +41,13 @@ func (r *Run) checkDuplicates(ctx context.Context) error {
 	if len(created) == 0 {
 		return nil
 	}
-	found, unread := r.findNamesakes(ctx, created)
+	clusters := map[string]bool{}
+	for _, i := range created {
+		clusters[r.members[i].Spec.NodeGroup.Cluster] = true
+	}
+	registrations, unread := r.projectRegistrations(ctx, slices.Sorted(maps.Keys(clusters)))
+	created = r.withoutRegistered(created, registrations)
+	found := r.findNamesakes(ctx, created, registrations)
 	var problems fleetdoc.Problems
 	unchecked := groups{}
 	for _, i := range created {
@@ -73,21 +80,29 @@ func (r *Run) createdInDefaultGroup() (indexes []int) {
 	return indexes
 }
 
-// findNamesakes returns the namesakes of some entries, and the errors of [Run.projectRegistrations]. It starts from TiDB
-// Cloud's registrations, because a search in Azure would grow with the subscription.
-func (r *Run) findNamesakes(ctx context.Context, indexes []int) (found map[sharedName]*namesakes, unread map[string]error) {
-	found, clusters, listed := map[sharedName]*namesakes{}, map[string]bool{}, map[string]bool{}
+// withoutRegistered removes the entries whose own endpoint TiDB Cloud lists. Such an entry is not new, even if Azure
+// has not shown its endpoint.
+func (r *Run) withoutRegistered(indexes []int, registrations []tidbcloud.PrivateEndpointConnection) []int {
+	registered := map[string]bool{}
+	for _, registration := range registrations {
+		registered[strings.ToLower(registration.EndpointID)] = true
+	}
+	return slices.DeleteFunc(indexes, func(i int) bool { return registered[inventory.Key(r.members[i].Spec.EndpointID)] })
+}
+
+// findNamesakes returns the namesakes of some entries. It starts from TiDB Cloud's registrations, because a search in
+// Azure would grow with the subscription.
+func (r *Run) findNamesakes(ctx context.Context, indexes []int, registrations []tidbcloud.PrivateEndpointConnection) map[sharedName]*namesakes {
+	found, listed := map[sharedName]*namesakes{}, map[string]bool{}
 	for _, i := range indexes {
 		spec := r.members[i].Spec
 		found[sharedNameOf(spec.NodeGroup.Cluster, spec.EndpointID)] = &namesakes{bySubnet: map[string][]privatelink.PrivateEndpoint{}}
-		clusters[spec.NodeGroup.Cluster] = true
 	}
 	for _, m := range r.members {
 		listed[inventory.Key(m.Spec.EndpointID)] = true
 	}
-	registrations, unread := r.projectRegistrations(ctx, slices.Sorted(maps.Keys(clusters)))
-	var ids []privatelink.PrivateEndpointID
-	var into []*namesakes
+	var ids, missing []privatelink.PrivateEndpointID
+	var into, missingInto []*namesakes
 	for _, registration := range registrations {
 		id, _ := privatelink.ParsePrivateEndpointID(registration.EndpointID) // an invalid ID has no entry's name
 		if others := found[sharedNameOf(registration.ClusterID, id)]; others != nil && !listed[inventory.Key(id)] {
@@ -95,9 +110,15 @@ func (r *Run) findNamesakes(ctx context.Context, indexes []int) (found map[share
 		}
 	}
 	for k, read := range inventory.Read(impatient(ctx), r.client.Azure(), ids, inventory.WithoutAddresses) {
-		into[k].add(ids[k], read)
+		if into[k].add(ids[k], read); errors.Is(read.Err, endpoint.ErrNotFound) {
+			missing, missingInto = append(missing, ids[k]), append(missingInto, into[k])
+		}
 	}
-	return found, unread
+	// TiDB Cloud lists these endpoints, so one 404 may be wrong.
+	for k, read := range inventory.Read(impatient(ctx), r.client.Azure(), missing, inventory.WithoutAddresses) {
+		missingInto[k].add(missing[k], read)
+	}
+	return found
 }
 
 func (n *namesakes) add(id privatelink.PrivateEndpointID, read inventory.Result) {

@@ -36,6 +36,9 @@ func (r *Run) projectRegistrations(ctx context.Context, clusters []string) (_ []
 	lists, errs := make([][]tidbcloud.PrivateEndpointConnection, len(projects)), make([]error, len(projects))
 	bulk.Each(len(projects), r.options.Concurrency, func(i int) {
 		lists[i], errs[i] = inventory.ProjectConnections(ctx, r.client.TiDB(), projects[i])
+		if errors.Is(errs[i], context.DeadlineExceeded) { // one slow response must not leave a whole project unchecked
+			lists[i], errs[i] = inventory.ProjectConnections(ctx, r.client.TiDB(), projects[i])
+		}
 	})
 	for i, project := range projects {
 		for _, cluster := range byProject[project] {
