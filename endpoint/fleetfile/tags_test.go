@@ -25,7 +25,7 @@ func TestEditedTags(t *testing.T) {
 	const (
 		named  = "name: shop"
 		differ = "check tags: the tags in Azure differ from the spec: "
-		remedy = `; set "updateTags: true" in the file to apply its tags, or "updateTags: false" to keep the tags in Azure`
+		remedy = `; set "updateTags: true" in the file to apply its tags, or "updateTags: false" to keep the tags in Azure. The difference does not keep a run from connecting or adopting the endpoint`
 	)
 	for name, tt := range map[string]struct {
 		creator, top, tags string

@@ -137,7 +137,7 @@ func wouldDuplicate(entry, existing privatelink.PrivateEndpointID) error {
 	group, other := entry.ResourceGroupName, existing.ResourceGroupName
 	return problem.Invalid("check settings",
 		fmt.Sprintf("the entry defaults to resource group %s, but resource group %s has an endpoint with the same name, subnet and cluster, so nothing was changed", group, other),
-		failure.Advicef(`if that endpoint is yours, set "resourceGroup: %s" and its subnet in the entry. To create a second endpoint, set "resourceGroup: %s"`, other, group))
+		failure.Advicef(`if that endpoint is yours, set "resourceGroup: %s" in the entry, and check that the entry has its subnet. To create a second endpoint, set "resourceGroup: %s"`, other, group))
 }
 
 // unreadNamesake returns the error of an entry whose namesake may be in its subnet.

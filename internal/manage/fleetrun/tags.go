@@ -18,7 +18,7 @@ func (r *Run) checkTags(item *Item, difference string) {
 	if undecided && difference != "" && item.Err == nil {
 		item.Err = &endpoint.Error{
 			Op: "check tags", Found: difference, Err: endpoint.ErrMismatch,
-			Remedy: `set "updateTags: true" in the file to apply its tags, or "updateTags: false" to keep the tags in Azure`,
+			Remedy: `set "updateTags: true" in the file to apply its tags, or "updateTags: false" to keep the tags in Azure. The difference does not keep a run from connecting or adopting the endpoint`,
 		}
 		item.Warnings = slices.DeleteFunc(item.Warnings, func(warning string) bool { return warning == difference })
 	}
