@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf16"
 
 	"github.com/chromedp/cdproto/browser"
@@ -80,14 +79,10 @@ func TestWorldIsKept(t *testing.T) {
 		Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: folder, BrowserContextID: b.browserContext,
 	}))
 	b.click("Save")
-	for began := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		if info, err := os.Stat(saved); err == nil && info.Size() > 0 {
-			break
-		}
-		if time.Since(began) > patience {
-			t.Fatal("nothing was saved")
-		}
-	}
+	eventually(t, "the download of "+saved, func() bool {
+		info, err := os.Stat(saved)
+		return err == nil && info.Size() > 0
+	})
 	b.click("Reset…")
 	b.verdict("Reset the simulator?")
 	b.sees("This deletes 1 endpoint, the timeline")

@@ -20,7 +20,7 @@ func TestJobsDoNotContinueInAResetStateBeforeItsEventArrives(t *testing.T) {
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete…")
 	b.click("Delete pe")
-	b.sees("0 of 1 done")
+	b.until(isDeleting)
 	b.click("Reset…")
 	b.eval(holdEvents, nil)
 	b.click("Reset simulator")

@@ -42,11 +42,9 @@ func newTab(t *testing.T) *tab {
 		t.Fatalf("open a tab in %s: %v", path, err)
 	}
 	ctx, detach := chromedp.NewContext(p.ctx, chromedp.WithTargetID(id))
-	ctx, cancel := context.WithTimeout(ctx, 3*patience)
 	b := &tab{T: t, ctx: ctx, browserContext: browserContext}
 	b.close = sync.OnceFunc(func() {
 		detach()
-		cancel()
 		if p.dispose(browserContext) != nil {
 			p.stop() // the page must not outlive its test
 		}

@@ -72,7 +72,7 @@ func TestFailedRecreationCanBeRetried(t *testing.T) {
 		wantSettings := w.addRejectedWithSettings()
 		b := open(t, w.page("#/endpoints/pe"))
 		b.click("Delete and re-create")
-		b.sees("0 of 1 done")
+		b.until(isDeleting)
 		w.post("commands/LimitPrivateEndpoints", `{"most":0,"full":true}`)
 		b.settleUntil(w, isUnfinished)
 		b.run(chromedp.Reload())
@@ -153,7 +153,7 @@ func TestRetryReplacesARestoredEndpoint(t *testing.T) {
 	broken := w.save()
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete and re-create")
-	b.sees("0 of 1 done")
+	b.until(isDeleting)
 
 	restart(b, broken)
 	b.until(isUnfinished)
@@ -170,7 +170,7 @@ func TestRetryKeepsARestoredEndpointThatWorks(t *testing.T) {
 	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete and re-create")
-	b.sees("0 of 1 done")
+	b.until(isDeleting)
 
 	restart(b, working)
 	b.until(isReady)

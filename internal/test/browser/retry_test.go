@@ -29,7 +29,7 @@ func TestRetryAfterARestartFromAScenario(t *testing.T) {
 			t.Cleanup(func() { stop(server) })
 			b := open(t, server.URL+"/_sim/#/endpoints/pe")
 			b.click("Delete and re-create")
-			b.sees("0 of 1 done")
+			b.until(isDeleting)
 			stop(server)
 			b.sees("Connection lost")
 			server = serveAt(t, address, restarted.sim)

@@ -20,7 +20,7 @@ func TestUnfinishedRecreationBesideANamesake(t *testing.T) {
 	t.Cleanup(func() { stop(server) })
 	b := open(t, server.URL+"/_sim/#/endpoints/pe")
 	b.click("Delete and re-create")
-	b.until(firstJob + `.steps[0] === 'WaitForEndpoint'`) // the progress bar can appear before the job has read the settings
+	b.until(isDeleting)
 	stop(server)
 	b.sees("Connection lost")
 	server = serveAt(t, address, restarted.sim)

@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -43,9 +44,9 @@ func (w *world) command(name, argument, value string) {
 // settleUntil finishes each operation that the web UI starts, until an expression is true.
 func (b *tab) settleUntil(w *world, expression string) {
 	b.Helper()
-	for began, done := time.Now(), false; !done; {
-		if time.Since(began) > patience {
-			b.Fatalf("%s does not become true\nconsole: %q", expression, b.console())
+	for deadline, done := waitDeadline(b.T), false; !done; {
+		if time.Now().After(deadline) {
+			b.giveUp(expression, context.DeadlineExceeded)
 		}
 		w.settle()
 		b.eval(`new Promise(done => requestAnimationFrame(() => done(Boolean(`+expression+`))))`, &done)

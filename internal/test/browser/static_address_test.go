@@ -23,6 +23,9 @@ func (w *world) addAppAndDB(appState, dbState simulator.EndpointState) {
 // firstJob is the first job that the tab has saved.
 const firstJob = `JSON.parse(sessionStorage.getItem('privatelinksim-jobs')).list[0]`
 
+// isDeleting is true once the job has sent its first deletion. The progress bar can appear earlier.
+const isDeleting = firstJob + `.steps[0].startsWith('WaitFor')`
+
 // isIdle is true if no job is running.
 const isIdle = `!document.querySelector('.progress progress')`
 

@@ -42,9 +42,6 @@ func chromium() (path string, err error) {
 // screenshotsVariable names the folder that gets screenshots.
 const screenshotsVariable = "TIDBPRIVATELINK_SCREENSHOTS"
 
-// patience is how long a test waits for the page.
-const patience = 3 * time.Minute
-
 // tab is a browser tab that shares no state with other tests.
 type tab struct {
 	*testing.T
@@ -140,11 +137,17 @@ func (b *tab) run(actions ...chromedp.Action[chromedp.Void]) {
 // get runs an action and returns its result.
 func (b *tab) get[T any](action chromedp.Action[T]) T {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	return b.await("the browser action on this line", action)
+}
+
+// await is like get, but describes the action for the case that it fails.
+func (b *tab) await[T any](what string, action chromedp.Action[T]) T {
+	b.Helper()
+	ctx, cancel := context.WithDeadline(b.ctx, waitDeadline(b.T))
 	defer cancel()
 	result, err := chromedp.Run(ctx, action)
 	if err != nil {
-		b.Fatalf("the browser: %v\nconsole: %q", err, b.console())
+		b.giveUp(what, err)
 	}
 	return result
 }
@@ -179,7 +182,7 @@ func (b *tab) console() []string {
 // eval evaluates an expression, which may be a promise.
 func (b *tab) eval(expression string, into any) {
 	b.Helper()
-	value := b.get(chromedp.Evaluate[[]byte](expression, chromedp.EvalAwaitPromise))
+	value := b.await(fmt.Sprintf("the value of %.1000s", expression), chromedp.Evaluate[[]byte](expression, chromedp.EvalAwaitPromise))
 	if into == nil {
 		return
 	}
@@ -192,14 +195,13 @@ func (b *tab) eval(expression string, into any) {
 // not be rendered yet.
 func (b *tab) until(expression string) {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithDeadline(b.ctx, waitDeadline(b.T))
 	defer cancel()
 	var thrown *chromedp.ExceptionError
 	for {
 		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`Boolean(`+expression+`)`))
 		if err != nil && !errors.As(err, &thrown) {
-			text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.body.innerText`))
-			b.Fatalf("%s does not become true: %v\nlast thrown: %v\nconsole: %q\nthe page:\n%s", expression, err, thrown, b.console(), text)
+			b.giveUp(expression, fmt.Errorf("%w; last thrown: %v", err, thrown))
 		}
 		if ok {
 			return
@@ -219,15 +221,14 @@ func (b *tab) sees(text string) {
 func (b *tab) click(name string) {
 	b.Helper()
 	find := `[...document.querySelectorAll('button:not(:disabled), a, summary, input[type=checkbox]')].find(e => e.checkVisibility({visibilityProperty: true}) && (e.getAttribute('aria-label') || e.textContent).trim().startsWith(` + quoted(name) + `))`
-	for began, met := time.Now(), false; !met; {
-		if time.Since(began) > patience {
-			b.Fatalf("%s moves away from every click", name)
+	for deadline, met := waitDeadline(b.T), false; !met; {
+		if time.Now().After(deadline) {
+			b.giveUp("a click on "+name, errors.New("it moves away from every click"))
 		}
 		b.until(find)
+		var at struct{ X, Y float64 } // a click by selector would wait for an element that has just been replaced
 		b.eval(`(() => {
 			const e = `+find+`;
-			document.querySelectorAll('[data-hand]').forEach(o => o.removeAttribute('data-hand'));
-			e?.setAttribute('data-hand', '');
 			e?.scrollIntoView({block: 'center'});
 			window.hand?.abort();
 			window.hand = new AbortController();
@@ -236,8 +237,10 @@ func (b *tab) click(name string) {
 				if (e?.contains(event.target)) window.hand.met ||= kind === 'click';
 				else { event.preventDefault(); event.stopImmediatePropagation(); }
 			}, {capture: true, signal: window.hand.signal});
-		})()`, nil)
-		b.run(chromedp.Click(chromedp.CSS(`[data-hand]`)))
+			const box = e?.getClientRects()[0];
+			return box ? {X: box.x + box.width / 2, Y: box.y + box.height / 2} : {};
+		})()`, &at)
+		b.await("a click on "+name, chromedp.MouseClickXY(at.X, at.Y))
 		b.eval(`(() => { window.hand.abort(); return window.hand.met; })()`, &met)
 	}
 }
@@ -254,9 +257,9 @@ func (b *tab) press(keys ...string) {
 // fill types a text into an input, in place of what is there.
 func (b *tab) fill(selector, text string) {
 	b.Helper()
-	b.run(chromedp.WaitVisible(chromedp.CSS(selector)), chromedp.Focus(chromedp.CSS(selector)))
+	b.await("the field "+selector, chromedp.Steps(chromedp.WaitVisible(chromedp.CSS(selector)), chromedp.Focus(chromedp.CSS(selector))))
 	b.eval(`document.querySelector(`+quoted(selector)+`).select()`, nil)
-	b.run(chromedp.KeyEvent("\b"), chromedp.SendKeys(chromedp.CSS(selector), text))
+	b.await("the field "+selector, chromedp.Steps(chromedp.KeyEvent("\b"), chromedp.SendKeys(chromedp.CSS(selector), text)))
 }
 
 // choose picks an option by its value.
@@ -272,7 +275,9 @@ func (b *tab) shoot(name string) {
 	if folder == "" {
 		return
 	}
-	png, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
+	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	defer cancel()
+	png, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
 	if err != nil {
 		b.Log(err)
 		return

@@ -134,11 +134,7 @@ func (w *world) settle() {
 // until waits until TiDB Cloud says this of an endpoint.
 func (w *world) until(name, status string) {
 	w.Helper()
-	for began := time.Now(); w.status(name) != status; time.Sleep(10 * time.Millisecond) {
-		if time.Since(began) > patience {
-			w.Fatalf("%s is %s, want %s", name, w.status(name), status)
-		}
-	}
+	eventually(w.T, name+" to be "+status, func() bool { return w.status(name) == status })
 }
 
 // status is what TiDB Cloud says of an endpoint.
