@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/internal/testutil/testport"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
 )
 
@@ -40,15 +41,57 @@ func TestCancelingDuringActivationLeavesNothingUnfinished(t *testing.T) {
 	w.add(simulator.EndpointStateRejected, "pe")
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete and re-create")
-	for began := time.Now(); w.status("pe") != "PENDING" && time.Since(began) < patience; {
+	eventually(t, "pe to be PENDING", func() bool {
+		if w.status("pe") == "PENDING" {
+			return true
+		}
 		w.post("clock/advance", `{"duration":"10s"}`)
 		b.eval(`new Promise(requestAnimationFrame)`, nil)
-	}
+		return false
+	})
 	b.verdict("pe is being activated")
 	b.until(firstJob + `.accepted`)
 	b.review("activation")
 	b.click("Cancel the remaining steps")
 	b.until(`!document.querySelector('.progress') && !` + warnsBeforeClosing)
 	b.settleUntil(w, isReady)
+	b.quiet()
+}
+
+func TestRestartDuringAnActivationStopsNothing(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateDiscovered, "pe")
+	address := testport.Reserve(t)
+	server := serveAt(t, address, w.sim)
+	t.Cleanup(func() { stop(server) })
+	b := open(t, server.URL+"/_sim/")
+	b.click("Accept…")
+	b.click("Accept pe")
+	b.until(firstJob + `.accepted`)
+	stop(server)
+	b.sees("Connection lost")
+	restarted, err := simulator.Load(w.save(), &simulator.Options{Clock: simulator.Manual()})
+	w.must(err)
+	restarted.Advance(10 * time.Minute)
+	server = serveAt(t, address, restarted)
+	b.lacks("Connection lost")
+	b.verdict("All endpoints are working")
+	b.wantText(`document.querySelector('.message.bad, .progress')?.innerText ?? ''`, "")
+}
+
+func TestProgressCountsActiveEndpointsDuringASlowRequest(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateDiscovered, "fast", "slow")
+	b := open(t, w.page(""))
+	b.click("Accept…")
+	b.hold(`init?.body?.includes('privateEndpoints/slow')`)
+	b.click("Accept 2")
+	b.until(`window.held.length`)
+	b.sees("0 of 2 done")
+	w.settle()
+	b.sees("1 of 2 done")
+	b.lacks("this tab is trying")
 	b.quiet()
 }

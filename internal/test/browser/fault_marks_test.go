@@ -154,3 +154,35 @@ func TestExportFollowsTheFilter(t *testing.T) {
 	b.sees("exceeds Mermaid’s default limit")
 	b.quiet()
 }
+
+func TestExportAnnouncesOnlyWhatAFullJournalHas(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, &simulator.Options{Clock: simulator.Manual(), Seed: 1, JournalLimit: 5})
+	read := func(times int) {
+		for range times {
+			w.send("GET", "/subscriptions?api-version=2022-12-01", "null")
+		}
+	}
+	read(5)
+	b := open(t, w.page("#/timeline?only=all"))
+	b.sees("An export contains the 5 entries")
+	read(1)
+	b.sees(fmt.Sprintf("The journal has dropped %d earlier entries.", w.sim.Journal()[0].Number-1))
+	b.sees("An export contains the 5 entries")
+	b.wantText(`fetch(document.querySelector('a[download$=har]').href).then(r => r.json()).then(har => String(har.log.entries.length))`, "5")
+	b.quiet()
+}
+
+func TestFailedOperationDoesNotBlameItsResponse(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "pe")
+	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
+	w.deletes("pe")
+	w.settle()
+	b := open(t, w.page("#/timeline"))
+	b.click("could not delete pe")
+	b.sees("The operation that it started fails because of the fault “The next operation will fail”.")
+	b.review("failed-operation")
+	b.quiet()
+}

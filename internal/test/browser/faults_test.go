@@ -77,8 +77,7 @@ func TestEveryFault(t *testing.T) {
 	}
 	b.click("Stop fault")
 	b.click("Pause the cluster")
-	for began := time.Now(); w.sim.Snapshot().Clusters[0].State != "PAUSING" && time.Since(began) < patience; time.Sleep(10 * time.Millisecond) {
-	}
+	eventually(t, "the cluster to be PAUSING", func() bool { return w.sim.Snapshot().Clusters[0].State == "PAUSING" })
 	w.settle()
 	b.click("Resume the cluster")
 	b.sees("The cluster is resuming")
@@ -182,5 +181,40 @@ func TestTimelineMarksRealTime(t *testing.T) {
 	b.verdict("TiDB Cloud is down")
 	b.click("Timeline")
 	b.sees("took TiDB Cloud down for 1 real minute")
+	b.quiet()
+}
+
+func TestDelayCanBeStoppedWhileARequestWaits(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	b := open(t, w.page("#/faults"))
+	b.click("Delay by 90 seconds")
+	b.verdict("Delay the response")
+	wait := w.readInBackground(t.Context(), "pe")
+	b.sees("1 request is waiting")
+	b.sees("Delays no new requests.")
+	b.review("waiting-delay")
+	b.click("Stop fault")
+	b.verdict("No active faults")
+	b.lacks("1 request is waiting")
+	wait()
+	b.quiet()
+}
+
+func TestOverriddenFaultIsMarked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.post("faults", `{"kind":"delay-reply","cloud":"azure","delay":"1s","times":-1}`)
+	w.post("faults", `{"cloud":"tidbcloud","status":409}`)
+	b := open(t, w.page("#/faults"))
+	b.click("Take Azure down")
+	b.sees("Azure is down (overridden)\nNo effect until “Azure is slow” ends.")
+	b.verdict("Azure is slow")
+	b.click("Take TiDB Cloud down")
+	b.sees("“Return error 409” overrides it for a request that matches both.")
+	b.review("overridden")
+	b.click("Stop: Azure is slow")
+	b.verdict("Azure is down")
+	b.lacks("(overridden)")
 	b.quiet()
 }

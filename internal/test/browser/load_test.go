@@ -50,3 +50,51 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	b.sees("does not record what the client received")
 	b.quiet()
 }
+
+// loadFile selects a state file, and confirms the load.
+func (b *tab) loadFile(content []byte) {
+	b.Helper()
+	file := filepath.Join(b.TempDir(), "saved.json")
+	if err := os.WriteFile(file, content, 0o600); err != nil {
+		b.Fatal(err)
+	}
+	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{file}))
+	b.click("Replace state")
+}
+
+func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	const warns = `document.querySelector('.message').innerText.startsWith('Copy the variables again, because')`
+	w := newServedWorld(t, "-seed", "2")
+	b := open(t, w.page(""))
+	b.verdict("Which cluster")
+	b.loadFile([]byte("{}"))
+	b.sees("Choose a file that Save has downloaded.")
+	b.loadFile(newWorld(t, nil).save().Bytes())
+	b.verdict("Loaded saved.json")
+	b.wantText(`document.querySelector('.message').innerText`, "")
+	b.click("Pause")
+	b.click("Reset…")
+	b.sees("The paused clock will resume.")
+	b.review("reset-paused")
+
+	b.eval(holdEvents, nil) // the event of the reset arrives after its response
+	b.click("Reset simulator")
+	b.until(warns)
+	b.eval(`release()`, nil)
+	w.post("commands/AddCluster", `{"displayName":"after-the-reset"}`)
+	b.until(`document.querySelector('.panel').textContent.includes('after-the-reset')`)
+	b.wantText(`String(`+warns+`)`, "true")
+	b.sees("The simulator was reset, and its clock has resumed.")
+	b.review("reset-warning")
+
+	w.post("faults", `{"method":"PUT","status":403}`)
+	b.click("Continue")
+	b.click("Create endpoint")
+	b.until(`document.querySelector('.message').innerText === 'Azure returned an error: Forbidden (injected fault).'`)
+	b.click("Dismiss the message")
+	b.until(warns)
+	b.click("Dismiss the message")
+	b.until(`document.querySelector('.message').innerText === ''`)
+}

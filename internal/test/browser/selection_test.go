@@ -28,7 +28,10 @@ func TestFilterMatchesWhatARowShowsAndItsOwner(t *testing.T) {
 	for text, want := range map[string]string{
 		"work":                                   "db (network),worker",
 		"hidden":                                 "db (hidden)",
-		"working":                                "",
+		"working cart":                           "cart",
+		"not accepted":                           "",
+		"portal/team":                            "",
+		"portal/":                                "api",
 		"portal/team-a":                          "api",
 		"fleetfile/shop":                         "cart",
 		"shop active":                            "cart",
@@ -125,5 +128,75 @@ func TestBackRestoresTheSelection(t *testing.T) {
 	lookAtARow()
 	b.verdict("Delete 2 endpoints?")
 	b.until(checked + ` === 'a-db,c-db'`)
+	b.quiet()
+}
+
+func TestEachHistoryEntryHasItsOwnSelection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "live")
+	w.add(simulator.EndpointStateRejected, "old")
+	b := open(t, w.page(""))
+	travel := func(steps int, panel, selected string) {
+		b.Helper()
+		b.eval(fmt.Sprintf(`history.go(%d)`, steps), nil)
+		b.until(`document.querySelector('.panel header').innerText.trim() === ` + quoted(panel))
+		b.until(checked + ` === ` + quoted(selected))
+	}
+	askToDelete := func(name string) {
+		b.Helper()
+		b.click(name)
+		b.until(`document.querySelector('.panel header b').innerText === ` + quoted(name))
+		b.click("Delete…")
+		b.verdict("Delete " + name + "?")
+	}
+	b.click("Clean up…")
+	b.verdict("Delete 1 endpoint?")
+	askToDelete("live")
+	b.click("Cancel")
+	b.verdict("1 of 2 endpoints works")
+	travel(-1, "Selection", "live")
+	travel(-1, "live · cluster-1", "")
+	travel(-1, "Clean up", "old")
+
+	askToDelete("live")
+	askToDelete("old")
+	travel(-2, "Selection", "live") // both entries have the same URL
+	b.eval(`void (location.hash = '#/clean')`, nil)
+	b.until(checked + ` === 'old'`)
+	b.quiet()
+}
+
+func TestBackArrowKeepsTheSelectionOnAPhone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "a-db", "b-db")
+	b := open(t, w.page(""))
+	b.looks(400, 800, "light")
+	b.click("Select a-db")
+	b.click("1 selected")
+	b.verdict("1 endpoint selected")
+	b.click("Back")
+	b.click("Select b-db")
+	b.until(checked + ` === 'a-db,b-db'`)
+	b.quiet()
+}
+
+func TestSlowActionLeavesALaterSelectionAlone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateRejected, "first", "second")
+	b := open(t, w.page("#/endpoints/first"))
+	b.click("Delete…")
+	release, shown := b.hold(deletes), b.recordMessages()
+	b.click("Delete first")
+	b.until(`window.held.length`)
+	b.click("second")
+	b.verdict("Clients cannot connect through second")
+	b.click("Delete…")
+	b.verdict("Delete second?")
+	release()
+	shown("Started deleting first")
+	b.wantText(`location.hash + ' ' + `+checked, "#/selected/delete second")
 	b.quiet()
 }

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -130,5 +131,34 @@ func TestNodeGroupsAndNamesakesAreToldApart(t *testing.T) {
 	b := open(t, w.page("#/new"))
 	b.until(`document.querySelector('.panel select').textContent.includes('cluster-1, node group analytics')`)
 	b.until(names + `.sort().join() === 'db (network),db (shop)'`)
+	b.quiet()
+}
+
+func TestWizardOffersTheNetworksOfEveryPage(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	for i := range 1000 { // these fill the first page
+		w.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: fmt.Sprint("far-", i), Location: []string{"westus2", "westeurope"}[i%2]})
+	}
+	b := open(t, w.page("#/new/"+w.cluster.NodeGroupID))
+	b.until(`document.querySelector('.steps option')`)
+	b.wantText(`[...document.querySelectorAll('.steps option')].map(e => e.text).join()`, "vnet/default,New virtual network…")
+	b.quiet()
+}
+
+func TestWizardFitsALongNameAndReportsItsDeletion(t *testing.T) {
+	t.Parallel()
+	w := newServedWorld(t)
+	name := strings.Repeat("long-", 12) + "name"
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":%q,"subnetId":%q}`, name, w.subnet))
+	w.deletes(name)
+	b := open(t, w.page("#/new//"+name))
+	b.looks(1100, 800, "light")
+	b.sees(name + " is deleted in")
+	b.wantText(`String(document.querySelector('.world').getBoundingClientRect().right <= innerWidth)`, "true")
+	b.review("long-name-footer")
+	w.settle()
+	b.until(`document.querySelector('.steps > :nth-child(2) .soft').innerText === ` + quoted(name+" was deleted in Azure"))
+	b.review("wizard-deleted")
 	b.quiet()
 }

@@ -44,5 +44,5 @@ export function CustomFault() {
     <${Input} label="Requests to skip" type="number" min="0" value=${f.skip} set=${change('skip')} hint=${wrong.skip}/>
     <${Input} label="Requests to fail" type="number" min="1" value=${f.times} set=${change('times')} hint=${wrong.times}/></div>
     <${Do} does=${add} why=${Object.values(wrong).some(Boolean) && 'Correct the marked fields.'}
-      note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}` : ''}.${f.kind === 'delay-reply' ? ` The delay is ${longDelay / 1000} seconds.` : ''}`}>Add fault<//></section>`;
+      note=${`Affects the next ${f.times === '1' ? '' : f.times + ' '}${calls}${f.skip !== '0' ? `, after skipping ${f.skip}. TiDB Cloud’s Digest challenge counts as a request` : ''}.${f.kind === 'delay-reply' ? ` The delay is ${longDelay / 1000} seconds.` : ''}`}>Add fault<//></section>`;
 }

@@ -3,7 +3,7 @@ import { html, useState, useRef } from '../preact-htm.js';
 import { go, link, within } from './routing.js';
 import { Icon, Mark, phone, Until } from './components.js';
 import { selectableRows, selectRows } from './picks.js';
-import { changed, store, useStore } from './store.js';
+import { store, useStore } from './store.js';
 import { ageOf } from './time.js';
 import { count, endpoints, find, many, others, shortHostOf, shownBy, tones } from './rows.js';
 import { Bar, useOrder } from './list.js';
@@ -16,26 +16,23 @@ const letterWidth = 8; // in pixels; the ch unit would differ between the header
 
 /** pick selects or deselects an endpoint. @param {Row} r */
 function pick(r) {
-  if (!store.picked.delete(r.key)) store.picked.set(r.key, r);
-  showSelection();
+  const rest = [...store.picked.values()].filter((p) => p.key !== r.key);
+  showSelection(store.picked.has(r.key) ? rest : [...rest, r]);
 }
 
 /** SelectAll selects the rows that the filter shows, or clears the selection. @param {{at: import('./routing.js').Address}} props */
 function SelectAll({ at }) {
   const rows = selectableRows(at), n = rows.filter((r) => store.picked.has(r.key)).length, whole = n > 0 && n === rows.length;
-  const toggle = () => {
-    selectRows(whole ? [] : rows);
-    showSelection();
-  };
+  const toggle = () => showSelection(whole ? [] : rows);
   return html`<input type="checkbox" aria-label="Select all" checked=${whole} indeterminate=${n > 0 && !whole} disabled=${!rows.length} onChange=${toggle}/>`;
 }
 
-/** showSelection opens or closes the panel for the selected rows. */
-function showSelection() {
+/** showSelection selects rows, and opens or closes their panel. @param {Row[]} rows */
+function showSelection(rows) {
   const panel = location.hash.slice(2);
   // On a phone the panel would cover the list, so a button opens it.
-  if (!panel.startsWith('clean') && !phone()) go(within(store.picked.size ? 'selected' : 'endpoints'), panel.startsWith('selected'));
-  changed();
+  if (!panel.startsWith('clean') && !phone()) go(within(rows.length ? 'selected' : 'endpoints'), panel.startsWith('selected'));
+  selectRows(rows);
 }
 
 /** opened records which clusters the user expanded or collapsed, by ID. @type {Map<string, boolean>} */

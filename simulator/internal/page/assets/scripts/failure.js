@@ -1,6 +1,6 @@
 // Finds out why the last Azure operation on an endpoint failed.
 import { html, useState, useEffect } from '../preact-htm.js';
-import { call, look } from './api.js';
+import { call, look, pathOf } from './api.js';
 import { deeds } from './entries.js';
 import { link } from './routing.js';
 
@@ -10,8 +10,7 @@ async function operationError(number) {
   const headers = (await call('GET', `journal/${number}`)).Exchange?.ResponseHeader || [];
   const operation = headers.find((h) => h.name.toLowerCase() === 'azure-asyncoperation');
   if (!operation) return '';
-  const { pathname, search } = new URL(operation.value);
-  return (await look(pathname + search))?.error?.message || '';
+  return (await look(pathOf(operation.value)))?.error?.message || '';
 }
 
 /** FailureReason shows Azure's error, and links to the request that failed. @param {{r: import('./rows.js').Row}} props */

@@ -1,6 +1,6 @@
 // The steps of a job, which deletes, re-creates, repairs or accepts one endpoint.
 import { registrations } from './actions.js';
-import { azurePath, call, command, look, Refusal, send } from './api.js';
+import { azurePath, call, command, look, lookAll, Refusal, send } from './api.js';
 import { store } from './store.js';
 import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, nameOf, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
 
@@ -13,9 +13,8 @@ import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, nameO
  * seen is the endpoint's row when the user chose the action. registration is the path of the
  * registration to delete, or "". registrations is the path at which to accept the new endpoint.
  * sent reports whether the job has sent a request. isStatic reports whether the endpoint has a static IP address.
- * accepted reports whether the job only waits for TiDB Cloud to activate the endpoint.
  * gone reports whether the endpoint was deleted before the job could plan its steps.
- * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, accepted?: boolean, gone?: boolean, seen: Seen, registration: string, registrations: string}} Job
+ * @typedef {import('./store.js').Task & {steps: string[], planned?: number, retried?: boolean, sent?: boolean, isStatic?: boolean, gone?: boolean, seen: Seen, registration: string, registrations: string}} Job
  */
 
 /** mayWork reports whether a connection with this Azure status works or can still be approved. @param {string | undefined} status */
@@ -68,10 +67,26 @@ async function planSteps(job, now) {
     const definition = job.definition || await definitionOf(r.id);
     if (!isNew) mustWaitForAddress({ ...job, definition }, now); // throws before anything is deleted
     job.definition = definition;
-    steps.push('CreateEndpoint', 'WaitForCreation', ...job.definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']));
+    steps.push('CreateEndpoint', 'WaitForCreation', ...zoneGroupSteps(definition));
     if (group) steps.push('WaitForDiscovery', 'Accept');
-  } else if (steps.includes('CreateEndpoint')) job.definition = await definitionOf(r.id);
+  }
   Object.assign(job, { steps, planned: steps.length, registration: r.here ? `${registrations(r.here)}/${r.here.id}` : '', registrations: group ? registrations(group) : '' });
+}
+
+/** @param {Definition} definition */
+const zoneGroupSteps = (definition) => definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']);
+
+/**
+ * renewDefinition reads the settings of an endpoint that is about to be deleted, because they can
+ * change while a job waits. The endpoint of an earlier attempt can be incomplete, so it is only compared.
+ * @param {Job} job
+ */
+async function renewDefinition(job) {
+  if (await creationTimeOf(job) !== job.original.created) return checkDefinition(job);
+  job.definition = await definitionOf(job.id);
+  const steps = job.steps.filter((step) => !step.endsWith('ZoneGroup'));
+  steps.splice(steps.indexOf('WaitForCreation') + 1, 0, ...zoneGroupSteps(job.definition));
+  Object.assign(job, { steps, planned: (job.planned || 0) + steps.length - job.steps.length });
 }
 
 /**
@@ -119,7 +134,7 @@ async function creationTimeOf(job) {
 
 /** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
 const repairSteps = (r) => [
-  ...r.provisioning === 'Failed' ? ['CreateEndpoint', 'WaitForCreation'] : [],
+  ...r.provisioning === 'Failed' ? ['RepeatCreation', 'WaitForCreation'] : [],
   ...r.here?.state === 'ACTIVE' || r.here?.state === 'FAILED' ? ['Unregister', 'WaitForUnregistration'] : [],
   'WaitForDiscovery', 'Accept',
 ];
@@ -142,7 +157,7 @@ async function deletionSteps(r, group) {
  * @returns {Promise<Definition>}
  */
 async function definitionOf(id) {
-  const [old, zoneGroups] = await Promise.all([look(azurePath(id)), look(azurePath(`${id}/privateDnsZoneGroups`))]);
+  const [old, zoneGroups] = await Promise.all([look(azurePath(id)), lookAll(azurePath(`${id}/privateDnsZoneGroups`))]);
   if (!old?.properties) throw new Refusal(`Cannot read ${nameOf(id)} in Azure. ${old?.error?.message || ''}`);
   /** @type {(list: {name: string, properties: Record<string, unknown>}[] | undefined, ...fields: string[]) => unknown[]} */
   const only = (list = [], ...fields) => list.map(({ name, properties }) => ({ name, properties: Object.fromEntries(fields.map((f) => [f, properties[f]])) }));
@@ -156,7 +171,7 @@ async function definitionOf(id) {
       privateLinkServiceConnections: only(p.privateLinkServiceConnections, ...connectionFields),
       manualPrivateLinkServiceConnections: only(p.manualPrivateLinkServiceConnections, ...connectionFields),
     } },
-    zoneGroups: (zoneGroups?.value || []).map((/** @type {{id: string, properties: any}} */ g) =>
+    zoneGroups: zoneGroups.map((/** @type {{id: string, properties: any}} */ g) =>
       ({ path: azurePath(g.id), body: { properties: { privateDnsZoneConfigs: only(g.properties.privateDnsZoneConfigs, 'privateDnsZoneId') } } })),
   };
 }
@@ -175,6 +190,7 @@ const showsEffect = {
   DeleteEndpoint: (job, now) => [undefined, 'Deleting'].includes(endpointIn(job, now)?.provisioningState),
   Unregister: (job, now) => !now.connections.some((c) => `${registrations(c)}/${c.id}` === job.registration && c.state !== 'DELETING'),
   CreateEndpoint: (job, now) => ![undefined, 'Failed'].includes(endpointIn(job, now)?.provisioningState),
+  RepeatCreation: (job, now) => endpointIn(job, now)?.provisioningState !== 'Failed',
   Accept: (job, now) => ['PENDING', 'ACTIVE'].includes(registrationIn(job, now)?.state || ''),
 };
 
@@ -182,6 +198,7 @@ const showsEffect = {
  * checkStillUnwanted throws if another client has accepted or re-created the endpoint since the user
  * saw it. It reads both clouds again, because the other jobs can take minutes after the snapshot.
  * @param {Job} job
+ * @returns {Promise<Snapshot>} the new snapshot
  */
 async function checkStillUnwanted(job) {
   const [now, created] = await Promise.all([call('GET', 'snapshot'), creationTimeOf(job)]), { seen } = job;
@@ -191,6 +208,7 @@ async function checkStillUnwanted(job) {
   const expected = mayWork(seen.connection) && isSameAcceptance(seen, listed);
   const recovered = mayWork(connection) && (accepted || connection !== seen.connection) && !expected, replaced = created && created !== seen.created;
   if (recovered || replaced) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
+  return now;
 }
 
 /** zoneGroupOf returns the first private DNS zone group that a job has still to wait for. @param {Job} job */
@@ -205,13 +223,16 @@ async function sendFor(job, ...request) {
 
 /**
  * requestSteps are the steps that change something. A step is repeated after a lost response, so it
- * skips a change that the snapshot already shows. It returns 'later' if it has to wait.
- * @type {Record<string, (job: Job, now: Snapshot) => Promise<'later' | void>>}
+ * skips a change that the snapshot already shows. It returns 'later' if it has to wait. save stores the job.
+ * @type {Record<string, (job: Job, now: Snapshot, save: () => void) => Promise<'later' | void>>}
  */
 const requestSteps = {
-  async DeleteEndpoint(job, now) {
-    if (showsEffect.DeleteEndpoint(job, now)) return;
-    await checkStillUnwanted(job);
+  async DeleteEndpoint(job, now, save) {
+    if (showsEffect.DeleteEndpoint(job, now) || showsEffect.DeleteEndpoint(job, await checkStillUnwanted(job))) return;
+    if (job.action === 're-create') {
+      await renewDefinition(job);
+      save(); // a reload during the deletion must find the definition
+    }
     await sendFor(job, 'DELETE', azurePath(job.id));
   },
   async Unregister(job, now) {
@@ -225,6 +246,10 @@ const requestSteps = {
     if (!state && mustWaitForAddress(job, fresh)) return 'later';
     if (state) await checkDefinition(job);
     if (!showsEffect.CreateEndpoint(job, fresh)) await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
+  },
+  async RepeatCreation(job, now) {
+    if (await creationTimeOf(job) !== job.seen.created) throw new Refusal('It was deleted or re-created after you selected it.', '', 409);
+    if (!showsEffect.RepeatCreation(job, now)) await sendFor(job, 'PUT', azurePath(job.id), (await definitionOf(job.id)).body);
   },
   async CreateZoneGroup(job) {
     const { path, body } = zoneGroupOf(job);
@@ -270,12 +295,13 @@ const waitSteps = {
  * the snapshot is out of date. It reports whether it took a request step.
  * @param {Job} job
  * @param {Snapshot} now
+ * @param {() => void} save stores the job
  */
-export async function takeSteps(job, now) {
+export async function takeSteps(job, now, save) {
   while (job.steps.length && await waitSteps[job.steps[0]]?.(job, now)) job.steps.shift();
   const { steps: [step], sent } = job, request = requestSteps[step];
   try {
-    if (!request || await request(job, now) === 'later') return false;
+    if (!request || await request(job, now, save) === 'later') return false;
     job.steps.shift();
   } catch (e) {
     // If another client was faster, the cloud rejects the request, and the next pass skips the step.

@@ -3,7 +3,7 @@
 import { call, messageOf, Refusal } from './api.js';
 import { mustWaitForTurn, planJob, takeSteps } from './job-steps.js';
 import { say, setTasks, store } from './store.js';
-import { many, nameOf, namesOf } from './rows.js';
+import { find, many, nameOf, namesOf } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -34,9 +34,12 @@ function saveJobs(list) {
 
 const startedJobs = () => jobs().filter((job) => !starting.has(job));
 
+/** showsResult reports whether the list shows a job's result. The job itself notices that only in its turn, which a slow request can delay. @param {Job} job */
+const showsResult = (job) => job.action === 'delete' ? !find(job.key) : job.accepted && find(job.key)?.word === 'Active';
+
 /** jobProgress counts the jobs. fraction also includes the completed steps of unfinished jobs. */
 export function jobProgress() {
-  const { total } = queue, failed = queue.failures.length, running = runningJobs();
+  const { total } = queue, failed = queue.failures.length, running = runningJobs().filter((job) => !showsResult(job));
   const remaining = running.reduce((sum, job) => sum + (job.planned ? job.steps.length / job.planned : 1), 0);
   return { total, failed, finished: total - failed - running.length, fraction: total ? 1 - remaining / total : 0 };
 }
@@ -131,12 +134,15 @@ function failJob(job, e) {
   saveJobs([...otherJobs(job), ...needsDefinition(job) && deleted && !complete ? [{ ...job, error: messageOf(e) }] : []]);
 }
 
+/** @param {Job[]} list */
+const jobNames = (list) => namesOf(list.map((job) => ({ name: nameOf(job.id) })));
+
 /** stopJobs ends the running jobs, and returns their names. Re-creations keep their settings for a retry. @param {string} reason */
 function stopJobs(reason) {
   const running = runningJobs();
   for (const job of running) job.error = reason; // also stops a step that is in flight
   saveJobs(jobs().filter(needsDefinition).map((job) => ({ ...job })));
-  return namesOf(running.map((job) => ({ name: nameOf(job.id) })));
+  return jobNames(running);
 }
 
 /** cancelJobs stops the running jobs at the user's request. */
@@ -144,12 +150,15 @@ export function cancelJobs() {
   say(`Canceled the remaining steps for ${stopJobs('You canceled it.')}. Requests that were already sent still take effect.`, 'busy');
 }
 
+/** onlyWaits reports whether the clouds finish a job without another request. @param {Job} job */
+const onlyWaits = (job) => job.accepted || job.steps.every((step) => step.startsWith('WaitFor'));
+
 /**
  * interruptJobs ends the jobs of a simulator state that has been replaced. A restarted server may have
  * restored any earlier moment or nothing, so the user decides whether to continue a re-creation.
  */
 function interruptJobs() {
-  const names = namesOf(jobs().map((job) => ({ name: nameOf(job.id) })));
+  const names = jobNames(jobs().filter((job) => store.wasReset || !onlyWaits(job)));
   Object.assign(queue, noBatch());
   stopJobs('The server restarted.');
   if (store.wasReset) saveJobs([]);
@@ -162,9 +171,8 @@ async function stepJob(job, now) {
     if (await mustWaitForTurn(job, runningJobs(), now)) return;
     await planJob(job, now);
     if (!jobs().includes(job)) return;
-    if (job.definition) saveJobs(jobs()); // a reload during the deletion must find the definition
   }
-  if (await takeSteps(job, now)) rerun = true; // a request that changed nothing causes no event
+  if (await takeSteps(job, now, () => saveJobs(jobs()))) rerun = true; // a request that changed nothing causes no event
   if (job.steps.length || job.error) return;
   if (job.sent) queue.done.push({ name: nameOf(job.id), action: job.action });
   else if (job.gone || job.action === 'delete') queue.gone.push({ name: nameOf(job.id) });

@@ -3,7 +3,8 @@ import { html, useRef } from '../preact-htm.js';
 import { go, link, read, within } from './routing.js';
 import { phone } from './components.js';
 import { leaveField } from './focus.js';
-import { changed, store } from './store.js';
+import { selectRows } from './picks.js';
+import { store } from './store.js';
 
 /** @typedef {import('./routing.js').Address} Address */
 
@@ -74,10 +75,7 @@ export function onKey(event) {
     } else if (open) {
       if (target.closest('.panel')) /** @type {HTMLElement | null} */ (document.querySelector('.rows .name a[aria-current]'))?.focus();
       go(within());
-    } else {
-      store.picked.clear();
-      changed();
-    }
+    } else selectRows([]);
     return;
   }
   if (event.metaKey || event.ctrlKey || event.altKey || target.matches('input:not([type=checkbox]), select, textarea, pre')) return;

@@ -1,31 +1,44 @@
 // The selected endpoints.
 import { useLayoutEffect } from '../preact-htm.js';
+import { phone } from './components.js';
 import { go, link, read, within } from './routing.js';
 import { changed, say, store } from './store.js';
 import { endpoints, find, isBroken, isSameAcceptance, namesOf, shownBy } from './rows.js';
 
-/** @typedef {import('./rows.js').Row} Row */
+/**
+ * @typedef {import('./rows.js').Row} Row
+ * @typedef {import('./routing.js').Address} Address
+ */
 
-/** selectRows replaces the selection. @param {Row[]} rows */
+/** selectRows replaces the selection. The current history entry stores it for the browser's Back button. @param {Row[]} rows */
 export function selectRows(rows) {
   store.picked = new Map(rows.map((r) => [r.key, r]));
+  history.replaceState({ world: store.status?.world, rows }, '');
   changed();
 }
 
-/** lastSelection is what was selected when the user left a panel that acts on the selection. @type {Row[]} */
-let lastSelection = [];
+/** storedRows returns the selection of the current history entry, if it has one for this simulator state. @returns {Row[] | undefined} */
+const storedRows = () => history.state?.world === store.status?.world ? history.state?.rows : undefined;
 
-/**
- * useSelection restores a panel's selection when the user returns to it with the browser's Back button.
- * @param {Row[]} [initial] the rows to select on a first visit
- */
-export function useSelection(initial) {
-  useLayoutEffect(() => {
-    const returned = history.state && !store.picked.size && lastSelection.length > 0, rows = returned ? lastSelection : initial;
-    if (rows) selectRows(rows);
-    return () => { lastSelection = [...store.picked.values()]; };
-  }, []);
-  useLayoutEffect(() => { if (!history.state) history.replaceState('visited', ''); }); // a change of the filter replaces the entry
+/** useSelection selects rows when a panel opens, unless its history entry has a selection. @param {Row[]} [initial] */
+export function useSelection(initial = [...store.picked.values()]) {
+  useLayoutEffect(() => selectRows(storedRows() || initial), []);
+}
+
+/** carriesSelection reports whether a navigation keeps the selection. @param {Address} from @param {Address} to */
+function carriesSelection(from, to) {
+  const uncoversList = phone() && from.panel === 'selected' && !from.parts.length && to.panel === 'endpoints';
+  return from.panel === to.panel || to.panel === 'selected' || uncoversList;
+}
+
+/** followHistory gives each history entry its own selection. */
+export function followHistory() {
+  addEventListener('popstate', () => { if (history.state) selectRows(storedRows() || []); }); // two entries can have the same URL
+  addEventListener('hashchange', ({ oldURL, newURL }) => {
+    if (history.state || !store.picked.size) return;
+    if (carriesSelection(read(new URL(oldURL).hash), read(new URL(newURL).hash))) selectRows([...store.picked.values()]);
+    else store.picked = new Map(); // the entry stays without a selection, so that its panel can choose one
+  });
 }
 
 /** selectableRows returns the rows that a filter shows and that have no job. @param {{only: string, text: string}} filter */
@@ -34,8 +47,8 @@ export const selectableRows = (filter) => endpoints().filter((r) => shownBy(filt
 /** choose selects rows and opens the confirmation for an action. @param {Row[]} rows @param {string} what */
 export function choose(rows, what) {
   const at = read(location.hash);
-  selectRows(rows);
   go((rows.every((r) => shownBy(at, r)) ? within : link)('selected', [what]));
+  selectRows(rows);
 }
 
 /** stillMeant reports whether the reason to select an endpoint still holds. @param {Row} seen @param {Row} r */

@@ -159,7 +159,7 @@ function rowOf(e, here, home, key = e.id.toLowerCase()) {
  */
 function stateDuring(task, state) {
   if (task.error) return state[1] === 'good' ? state : ['Unfinished', 'bad', 'the re-creation stopped'];
-  if (state[1] === 'good') return [state[0], 'good', `this tab is trying to ${task.action} it`];
+  if (state[1] === 'good') return [state[0], 'good', task.accepted ? '' : `this tab is trying to ${task.action} it`];
   return state[1] === 'busy' ? state : [task.action === 'delete' ? 'To be deleted' : actionLabels[task.action], 'busy', ''];
 }
 
@@ -294,15 +294,26 @@ const identifies = (word, r) => word === r.cluster?.id || r.here?.host.startsWit
   || word.startsWith('/subscriptions/') && r.key.startsWith(word);
 
 /**
- * shownBy reports whether the list's filter shows an endpoint. A word matches the text of the row, its
- * cluster's heading or its owner.
+ * classifies reports whether a word is a row's owner, a part of the owner between slashes, or a word of
+ * its group of states. The row shows neither, so team/pay must not match team/payroll.
+ * @param {string} word
+ * @param {Row} r
+ */
+function classifies(word, r) {
+  const owner = r.owner.toLowerCase();
+  return [owner, ...owner.split('/'), ...tones[r.tone].toLowerCase().split(' ')].includes(word) || word.endsWith('/') && owner.startsWith(word);
+}
+
+/**
+ * shownBy reports whether the list's filter shows an endpoint. A word matches any part of the row's
+ * text or of its cluster's heading.
  * @param {{only: string, text: string}} filter
  * @param {Row} r
  */
 export function shownBy({ only, text }, r) {
   if (only && r.tone !== only) return false;
-  const shows = text && [r.label, r.word, r.due ? '' : r.why, r.net, r.address, r.cluster?.displayName || others, r.owner].join(' ').toLowerCase();
-  return text.toLowerCase().split(/\s+/).every((word) => shows.includes(word) || identifies(word, r));
+  const shows = text && [r.label, r.word, r.due ? '' : r.why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
+  return text.toLowerCase().split(/\s+/).every((word) => shows.includes(word) || identifies(word, r) || classifies(word, r));
 }
 
 /** namesOf lists the first four names. @param {{name: string, label?: string}[]} list */

@@ -7,7 +7,7 @@ import { CopyEnvironment } from './connect.js';
 import { jobs } from './jobs.js';
 import { go, within } from './routing.js';
 import { endpoints, many } from './rows.js';
-import { changed, say, store, useStore } from './store.js';
+import { changed, say, store, useStore, warn } from './store.js';
 
 /**
  * Report is what a load did. faults are the names of those that the file has kept active.
@@ -36,42 +36,48 @@ export function chooseFile(input) {
 /** variables returns the lines that set the server's environment variables. */
 const variables = async () => store.routes.includes('GET /_sim/environment') ? (await ask('GET', 'environment')).split('\n') : [];
 
-/** replaceState sends a request that replaces the simulator state, and returns the names of the variables that it has changed. @param {() => Promise<unknown>} request */
+/**
+ * replaceState sends a request that replaces the simulator state. It returns the names of the variables
+ * that have changed, and whether a paused clock has resumed.
+ * @param {() => Promise<unknown>} request
+ */
 async function replaceState(request) {
-  const before = await variables();
+  const before = await variables(), wasPaused = store.status?.clock.paused;
+  say(''); // the message is about the previous state
   store.replacing = true;
   await request().catch((e) => {
     store.replacing = false;
     changed();
     throw e;
   });
-  const after = await variables(), differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
-  return [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
+  const [after, clock] = await Promise.all([variables(), call('GET', 'clock')]);
+  const differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
+  return { variables: [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))], resumed: Boolean(wasPaused && !clock.paused) };
 }
 
 /** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
 async function load(file, show) {
-  const wasPaused = store.status?.clock.paused;
-  const changedVariables = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
-    throw new Error(`Could not load ${file.name}. ${messageOf(e)}`);
+  const effects = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
+    throw new Error(`Could not load ${file.name}. ${messageOf(e).replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.')}`);
   });
-  const [faults, clock] = await Promise.all([call('GET', 'faults'), call('GET', 'clock')]);
-  show({ name: file.name, faults: actives(faults).map((a) => a.name), variables: changedVariables, resumed: Boolean(wasPaused && !clock.paused) });
+  show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), ...effects });
   store.file = null;
   changed();
 }
 
 /** reset restores the initial state. If that cancels jobs, their message stays. */
 async function reset() {
-  const cancels = jobs().length > 0, changedVariables = await replaceState(() => call('POST', 'reset'));
-  if (changedVariables.length) say(`The simulator was reset. Copy the variables again, because ${changedVariables.length} of them changed.`, 'bad');
-  else if (!cancels) say('The simulator was reset');
+  const cancels = jobs().length > 0, { variables: names, resumed } = await replaceState(() => call('POST', 'reset'));
+  const done = `The simulator was reset${resumed ? ', and its clock has resumed' : ''}.`;
+  if (names.length) warn(`Copy the variables again, because ${names.length} of them changed. ${done}`);
+  else if (!cancels) say(done);
   go('#/endpoints');
 }
 
 /** replaced describes what a reset or a load removes. */
 const replaced = () => `${many(endpoints().length, 'endpoint')}, the timeline and all other simulator state. ${
-  jobs().length ? `It also cancels this tab’s unfinished changes to ${many(jobs().length, 'endpoint')}. ` : ''}Client credentials remain valid.`;
+  jobs().length ? `It also cancels this tab’s unfinished changes to ${many(jobs().length, 'endpoint')}. ` : ''}Client credentials remain valid, but the IDs in your environment variables can change.${
+  store.status?.clock.paused ? ' The paused clock will resume.' : ''}`;
 
 const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`;
 
@@ -95,7 +101,7 @@ export function Load() {
   if (loaded && !file) return html`${head}<div role="status"><${Loaded} ...${loaded}/></div>`;
   if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
   return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
-    <p class="cause">This replaces ${replaced()} The IDs in your environment variables can change.</p>
+    <p class="cause">This replaces ${replaced()}</p>
     <${Do} key=${file.name} kind="main danger" does=${() => load(file, show)} more=${saveFirst()}>Replace state<//>`;
 }
 

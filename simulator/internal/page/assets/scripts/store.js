@@ -1,10 +1,10 @@
 // The UI's copy of the simulator state, kept current by the event stream.
 import { useState, useEffect } from '../preact-htm.js';
-import { call, command, messageOf, Refusal, Silence } from './api.js';
+import { call, command, messageOf, Refusal, Silence, unreachableText } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
- * @typedef {{world: number, version: number, entries: number, clock: Clock, pace: number}} Status
+ * @typedef {{world: number, version: number, entries: number, dropped: number, clock: Clock, pace: number}} Status
  * @typedef {{id: string, serviceId: string, serviceState: string, serviceDnsName: string}} NodeGroup
  * @typedef {{id: string, displayName: string, regionId: string, state: string, nodeGroups: NodeGroup[]}} Cluster
  * @typedef {{id: string, location: string, provisioningState: string, privateIpAddress: string, target: string, connectionStatus: string, subnetId: string}} PrivateEndpoint
@@ -25,7 +25,8 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
  * @typedef {{created?: string, connection: string, here?: Connection}} Seen
  * A Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
  * original is the endpoint as the user saw it before the first attempt.
- * @typedef {{id: string, key: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, error?: string}} Task
+ * accepted reports whether the task only waits for TiDB Cloud to activate the endpoint.
+ * @typedef {{id: string, key: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, accepted?: boolean, error?: string}} Task
  */
 
 export const store = {
@@ -47,6 +48,7 @@ export const store = {
   tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by the key of the row
   file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
+  warning: '', // shown whenever there is no message, until it is dismissed
 };
 
 /** @type {Set<() => void>} */
@@ -90,11 +92,17 @@ export function setTasks(tasks) {
 
 let fading = 0;
 
-/** say shows a message in the bottom bar. An error stays until it is dismissed, and other messages stay for 6 seconds. @param {string} text @param {Message['tone']} [tone] */
+/** say shows a message in the bottom bar. An error stays until it is dismissed or replaced, and other messages stay for 6 seconds. @param {string} text @param {Message['tone']} [tone] */
 export function say(text, tone = 'good') {
   clearTimeout(fading);
   store.message = text ? { text, tone } : null;
   if (text && tone !== 'bad') fading = setTimeout(() => say(''), 6000);
+  changed();
+}
+
+/** warn shows a message that later messages only cover. An empty text dismisses it. @param {string} text */
+export function warn(text) {
+  store.warning = text;
   changed();
 }
 
@@ -132,12 +140,11 @@ export function listen() {
     const last = store.status;
     store.status = /** @type {Status} */ (JSON.parse(m.data));
     store.heard = performance.now();
-    if (store.message?.text === refusedWith) store.message = null;
+    if (store.message && [refusedWith, unreachableText].includes(store.message.text)) store.message = null;
     const another = last?.world !== store.status.world;
     if (another) {
       store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
-      if (store.message?.tone === 'bad') store.message = null; // it is about the previous state
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
@@ -236,12 +243,9 @@ async function readAll() {
   if (document.hidden) listen();
 }
 
-const most = 100000; // journal entries to keep, ten times the default of privatelinksim
-
-/** @param {Entry[]} fresh */
+/** keep makes the stored entries equal to the server's journal, from which exports are made. @param {Entry[]} fresh */
 function keep(fresh) {
-  if (!fresh.length) return;
-  const first = fresh[0].Number;
-  if (first > settledUpTo() + 1) store.entries = []; // the journal dropped entries that the UI never received
-  store.entries = store.entries.filter((e) => e.Number < first).concat(fresh).slice(-most);
+  const dropped = store.status?.dropped || 0, firstFresh = fresh[0]?.Number ?? Infinity;
+  const kept = store.entries.filter((e) => e.Number > dropped && e.Number < firstFresh);
+  if (fresh.length || kept.length < store.entries.length) store.entries = kept.concat(fresh); // a new array rebuilds the timeline
 }
