@@ -187,7 +187,16 @@ func TestTimelineMarksRealTime(t *testing.T) {
 func TestDelayCanBeStoppedWhileARequestWaits(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
+	w.post("faults", `{"kind":"delay-reply","delay":"-1s"}`) // removing this fault would not end its delay
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	w.readInBackground(ctx, "pe")
 	b := open(t, w.page("#/faults"))
+	b.sees("1 request is waiting")
+	b.verdict("No active faults")
+	giveUp()
+	b.lacks("1 request is waiting")
+
 	b.click("Delay by 90 seconds")
 	b.verdict("Delay the response")
 	wait := w.readInBackground(t.Context(), "pe")
@@ -205,7 +214,9 @@ func TestOverriddenFaultIsMarked(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
 	w.post("faults", `{"kind":"delay-reply","cloud":"azure","delay":"1s","times":-1}`)
-	w.post("faults", `{"cloud":"tidbcloud","status":409}`)
+	for _, limit := range []string{`"times":1`, `"times":-1,"skip":1`, `"times":-1,"method":"PUT"`, `"times":-1,"later":true`, `"times":-1,"kind":"expire-credentials"`} {
+		w.post("faults", `{"cloud":"tidbcloud","status":409,`+limit+`}`) // each leaves some requests to a newer fault
+	}
 	b := open(t, w.page("#/faults"))
 	b.click("Take Azure down")
 	b.sees("Azure is down (overridden)\nNo effect until “Azure is slow” ends.")
@@ -215,6 +226,6 @@ func TestOverriddenFaultIsMarked(t *testing.T) {
 	b.review("overridden")
 	b.click("Stop: Azure is slow")
 	b.verdict("Azure is down")
-	b.lacks("(overridden)")
+	b.sees("TiDB Cloud is down\nRequests fail with 503.")
 	b.quiet()
 }

@@ -65,18 +65,21 @@ func (b *tab) loadFile(content []byte) {
 func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	t.Parallel()
 	requireChromium(t)
-	const warns = `document.querySelector('.message').innerText.startsWith('Copy the variables again, because')`
+	const warns = `document.querySelector('.message').innerText.includes('Copy the variables again, because')`
 	w := newServedWorld(t, "-seed", "2")
 	b := open(t, w.page(""))
 	b.verdict("Which cluster")
 	b.loadFile([]byte("{}"))
-	b.sees("Choose a file that Save has downloaded.")
+	b.sees("Could not load saved.json.")
+	b.wantText(`document.querySelector('.message').innerText.split('. ').at(-1)`, "Choose a file that Save has downloaded.")
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.verdict("Loaded saved.json")
 	b.wantText(`document.querySelector('.message').innerText`, "")
 	b.click("Pause")
 	b.click("Reset…")
-	b.sees("The paused clock will resume.")
+	b.verdict("Reset the simulator?")
+	b.until(`document.querySelector('#pause').innerText === 'Resume'`)
+	b.wantText(`document.querySelector('.panel .cause').innerText.split('. ').at(-1)`, "The paused clock will resume.")
 	b.review("reset-paused")
 
 	b.eval(holdEvents, nil) // the event of the reset arrives after its response

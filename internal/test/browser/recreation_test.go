@@ -313,3 +313,38 @@ func TestRecreationIsOfferedOnlyIfItCanSucceed(t *testing.T) {
 	b.sees("Delete and re-create")
 	b.quiet()
 }
+
+func TestRetryKeepsSettingsThatAnEarlierAttemptLacks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	wantSettings := w.addRejectedWithSettings()
+	w.post("faults", `{"method":"PUT","path":"privateDnsZoneGroups/*","status":403}`)
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.settleUntil(w, isUnfinished)
+	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+	b.click("Retry")
+	b.settleUntil(w, isReady)
+	wantSettings()
+	b.quiet()
+}
+
+func TestRepairLeavesASuccessorAlone(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
+	w.create("pe", w.cluster.ServiceID)
+	w.settle()
+	b := open(t, w.page("#/endpoints/pe"))
+	release := b.hold(`url.endsWith('/snapshot')`)
+	b.click("Repair and accept")
+	b.until(`window.held.length`)
+	w.deletes("pe")
+	w.settle()
+	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
+	w.create("pe", w.cluster.ServiceID)
+	w.settle()
+	release()
+	b.sees("It was deleted or re-created after you selected it.")
+	b.quiet()
+}

@@ -55,10 +55,13 @@ async function replaceState(request) {
   return { variables: [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))], resumed: Boolean(wasPaused && !clock.paused) };
 }
 
+/** loadError words an error for a user of the Save button, instead of a caller of the API. @param {unknown} e */
+const loadError = (e) => messageOf(e).replace(/ \(expected the output of .*?\): simulator: load/, '').replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.');
+
 /** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
 async function load(file, show) {
   const effects = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
-    throw new Error(`Could not load ${file.name}. ${messageOf(e).replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.')}`);
+    throw new Error(`Could not load ${file.name}. ${loadError(e)}`);
   });
   show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), ...effects });
   store.file = null;
