@@ -74,7 +74,7 @@ func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	b.wantText(`document.querySelector('.message').innerText.split('. ').at(-1)`, "Choose a file that Save has downloaded.")
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.verdict("Loaded saved.json")
-	b.wantText(`document.querySelector('.message').innerText`, "")
+	b.lacks("Could not load")
 	b.click("Pause")
 	b.click("Reset…")
 	b.verdict("Reset the simulator?")

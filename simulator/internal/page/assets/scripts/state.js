@@ -43,7 +43,6 @@ const variables = async () => store.routes.includes('GET /_sim/environment') ? (
  */
 async function replaceState(request) {
   const before = await variables(), wasPaused = store.status?.clock.paused;
-  say(''); // the message is about the previous state
   store.replacing = true;
   await request().catch((e) => {
     store.replacing = false;

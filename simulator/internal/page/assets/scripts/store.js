@@ -1,6 +1,6 @@
 // The UI's copy of the simulator state, kept current by the event stream.
 import { useState, useEffect } from '../preact-htm.js';
-import { call, command, messageOf, Refusal, Silence, unreachableText } from './api.js';
+import { call, command, messageOf, Refusal, Silence } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
@@ -100,7 +100,7 @@ export function say(text, tone = 'good') {
   changed();
 }
 
-/** warn shows a message that later messages only cover. An empty text dismisses it. @param {string} text */
+/** warn shows a message that outlasts a reset, and that later messages only cover. An empty text dismisses it. @param {string} text */
 export function warn(text) {
   store.warning = text;
   changed();
@@ -140,11 +140,12 @@ export function listen() {
     const last = store.status;
     store.status = /** @type {Status} */ (JSON.parse(m.data));
     store.heard = performance.now();
-    if (store.message && [refusedWith, unreachableText].includes(store.message.text)) store.message = null;
+    if (store.message?.text === refusedWith) store.message = null;
     const another = last?.world !== store.status.world;
     if (another) {
       store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
+      if (store.message?.tone === 'bad') store.message = null; // it is about the previous state
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
