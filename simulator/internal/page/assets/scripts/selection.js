@@ -31,7 +31,8 @@ const begin = (action, rows) => async () => {
 /** Removal is the delete button. @param {{rows: Row[], more?: unknown}} props */
 const Removal = ({ rows, more }) => html`<${Do} kind="main danger" more=${more} does=${begin('delete', rows)}>Delete ${subjectOf(rows)}<//>`;
 
-const cancel = () => html`<a class="button" href=${within('endpoints')}>Cancel</a>`;
+/** @param {() => void} [onClick] */
+const cancel = (onClick) => html`<a class="button" href=${within('endpoints')} onClick=${onClick}>Cancel</a>`;
 
 /** ownersNote reports whose endpoints an action changes, if any of them has an owner. @param {Row[]} rows */
 function ownersNote(rows) {
@@ -89,7 +90,7 @@ export function Selection({ at }) {
   }
   const recreateLink = rows.some(renewable) && html`<a class="button" href=${within('selected', ['again'])}>Re-create…</a>`;
   return html`${head}<h2 class="verdict">${what ? `Delete ${them}?` : `${many(rows.length, 'endpoint')} selected`}</h2><p class="cause">${loss(rows)} ${what && 'This cannot be undone.'}</p>${scope}
-    <${Removal} rows=${rows} more=${what ? cancel() : recreateLink || html`<button type="button" onClick=${closeSelection}>Cancel</button>`}/>${list}`;
+    <${Removal} rows=${rows} more=${what ? cancel() : recreateLink || cancel(() => selectRows([]))}/>${list}`;
 }
 
 const hour = 36e5;
