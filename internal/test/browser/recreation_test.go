@@ -336,7 +336,8 @@ func TestRepairLeavesASuccessorAlone(t *testing.T) {
 	w.create("pe", w.cluster.ServiceID)
 	w.settle()
 	b := open(t, w.page("#/endpoints/pe"))
-	release := b.hold(`url.endsWith('/snapshot')`)
+	b.sees("Repair and accept")
+	release := b.hold(`url.endsWith('/snapshot') || ` + stateReads) // the list must not show that the endpoint is missing
 	b.click("Repair and accept")
 	b.until(`window.held.length`)
 	w.deletes("pe")
