@@ -120,3 +120,44 @@ func TestListedEndpointIsDeletedForTheListsOwner(t *testing.T) {
 		}
 	})
 }
+
+// Only SetOwner may skip TiDB Cloud, and only after its change. Azure does not show a deletion that has just begun.
+func TestOtherConfirmationsReadTheRegistration(t *testing.T) {
+	t.Parallel()
+	for name, call := range map[string]func(*testing.T, *endpointtest.Clouds, *endpoint.Endpoint) endpoint.Status{
+		"SetOwner that changes nothing": func(t *testing.T, _ *endpointtest.Clouds, e *endpoint.Endpoint) endpoint.Status {
+			noError(t, e.SetOwner(t.Context(), nextOwner, formerOwner, nil))
+			return e.Status()
+		},
+		"Connect that adopts": func(t *testing.T, clouds *endpointtest.Clouds, e *endpoint.Endpoint) endpoint.Status {
+			spec := e.FullSpec()
+			spec.Owner, spec.AdoptFrom = nextOwner, formerOwner
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+			defer cancel()
+			if _, err := clouds.Client.Connect(ctx, spec, nil); !errors.Is(err, endpoint.ErrInterrupted) {
+				t.Errorf("got %v, want a timeout while Connect waits for the deletion", err)
+			}
+			noError(t, e.Refresh(t.Context(), nil))
+			return e.Status()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				clouds := endpointtest.ForTest(t, &endpointtest.Options{Simulator: simulator.Options{Durations: simulator.Durations{ConnectionDeletion: time.Hour}}})
+				clouds.Spec.Owner = formerOwner
+				_, err := clouds.AddEndpoint("orders", simulator.EndpointStateActive)
+				noError(t, err)
+				e := listOwned(t, clouds, formerOwner)[0].Endpoint
+				c := e.Snapshot().Connection
+				time.AfterFunc(time.Minute, func() {
+					if _, err := clouds.TiDB.BeginDeletePrivateEndpointConnection(t.Context(), c.NodeGroup.Cluster, c.NodeGroup.ID, c.ID, nil); err != nil {
+						t.Error(err)
+					}
+				})
+				if got := call(t, clouds, e); got != endpoint.StatusDeleting {
+					t.Errorf("got the status %v, want Deleting", got)
+				}
+			})
+		})
+	}
+}

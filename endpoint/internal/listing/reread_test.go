@@ -288,6 +288,13 @@ func TestGetWithoutItsCluster(t *testing.T) {
 			}
 		})
 	}
+	atSite(t, "an unread service is not a missing cluster", simulator.EndpointStateActive, func(t *testing.T, s *site) {
+		s.inject(simulator.Fault{Path: "privateLinkService", Status: http.StatusServiceUnavailable}, -1)
+		listed, _ := s.Client.List(t.Context(), nil)
+		if _, err := listed[0].Endpoint.ConnectionString(endpoint.FormatGoDriver, nil); endpoint.CodeOf(err) != endpoint.CodeUnavailable {
+			t.Errorf("got %v, want the outage", err)
+		}
+	})
 	atSite(t, "the result can only be deleted", simulator.EndpointStateActive, func(t *testing.T, s *site) {
 		deleteCluster(s)
 		found, err := s.Client.Get(t.Context(), s.Spec, nil)
