@@ -29,7 +29,7 @@ func optionalSearch(ctx context.Context) (context.Context, context.CancelFunc) {
 // can connect an endpoint without listing the subscription.
 func rejectDuplicate(ctx context.Context, s *session.Session, spec endpoint.Spec) error {
 	found := namesakesOfNew(ctx, s, spec)
-	if failed := found.azureErr != nil && !errors.Is(found.azureErr, endpoint.ErrPermission); failed && ctx.Err() == nil {
+	if found.azureErr != nil && !errors.Is(found.azureErr, endpoint.ErrPermission) {
 		s.Warn(fmt.Sprintf("%s: not checked for a duplicate in another resource group, because the subscription's endpoints could not be read (error code %s); to select a group, pass --resource-group",
 			spec.EndpointID.Name, endpoint.CodeOf(found.azureErr)))
 	}
