@@ -19,7 +19,7 @@ func TestFilterMatchesWhatARowShowsAndItsOwner(t *testing.T) {
 	w.post("commands/AddResourceGroup", `{"name":"hidden","location":"eastus2"}`)
 	w.add(simulator.EndpointStateActive, "worker", "db")
 	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"db","subnetId":%q,"resourceGroup":"hidden"}`, w.subnet))
-	for name, tag := range map[string]string{"api": "Portal/team-a", "cart": "shop"} {
+	for name, tag := range map[string]string{"api": "Portal/team-a", "cart": "shop", "etl": "Data/night jobs"} {
 		w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":%q,"subnetId":%q,"resourceGroup":"hidden","tags":{%q:%q,"cost":"sales"}}`,
 			name, w.subnet, strings.ToUpper(ownertag.Fleet), tag))
 	}
@@ -29,7 +29,8 @@ func TestFilterMatchesWhatARowShowsAndItsOwner(t *testing.T) {
 		"work":                                   "db (network),worker",
 		"hidden":                                 "db (hidden)",
 		"working cart":                           "cart",
-		"not accepted":                           "",
+		"broken":                                 "",
+		"data/night jobs":                        "etl",
 		"portal/team":                            "",
 		"portal/":                                "api",
 		"portal/team-a":                          "api",
@@ -182,7 +183,7 @@ func TestBackArrowKeepsTheSelectionOnAPhone(t *testing.T) {
 	b.quiet()
 }
 
-func TestSlowActionLeavesALaterSelectionAlone(t *testing.T) {
+func TestSlowActionLeavesALaterPanelAlone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
 	w.add(simulator.EndpointStateRejected, "first", "second")
@@ -198,5 +199,13 @@ func TestSlowActionLeavesALaterSelectionAlone(t *testing.T) {
 	release()
 	shown("Started deleting first")
 	b.wantText(`location.hash + ' ' + `+checked, "#/selected/delete second")
+
+	w.post("faults", `{"kind":"delay-reply","method":"DELETE","delay":"90s"}`)
+	b.click("Delete second")
+	b.verdict("No endpoints selected") // the deletion has started, but its response is delayed
+	b.click("Faults")
+	b.click("Stop fault")
+	shown("Started deleting second")
+	b.wantText(`location.hash`, "#/faults")
 	b.quiet()
 }

@@ -13,16 +13,13 @@ import { endpoints, find, isBroken, isSameAcceptance, namesOf, shownBy } from '.
 /** selectRows replaces the selection. The current history entry stores it for the browser's Back button. @param {Row[]} rows */
 export function selectRows(rows) {
   store.picked = new Map(rows.map((r) => [r.key, r]));
-  history.replaceState({ world: store.status?.world, rows }, '');
+  history.replaceState({ rows }, '');
   changed();
 }
 
-/** storedRows returns the selection of the current history entry, if it has one for this simulator state. @returns {Row[] | undefined} */
-const storedRows = () => history.state?.world === store.status?.world ? history.state?.rows : undefined;
-
-/** useSelection selects rows when a panel opens, unless its history entry has a selection. @param {Row[]} [initial] */
-export function useSelection(initial = [...store.picked.values()]) {
-  useLayoutEffect(() => selectRows(storedRows() || initial), []);
+/** useSelection selects rows when a panel opens, unless its history entry has a selection. @param {Row[]} initial */
+export function useSelection(initial) {
+  useLayoutEffect(() => selectRows(history.state?.rows || initial), []);
 }
 
 /** carriesSelection reports whether a navigation keeps the selection. @param {Address} from @param {Address} to */
@@ -31,12 +28,12 @@ function carriesSelection(from, to) {
   return from.panel === to.panel || to.panel === 'selected' || uncoversList;
 }
 
-/** followHistory gives each history entry its own selection. */
+/** followHistory gives each history entry its own selection. deselectChanged removes the restored rows that are outdated. */
 export function followHistory() {
-  addEventListener('popstate', () => { if (history.state) selectRows(storedRows() || []); }); // two entries can have the same URL
+  addEventListener('popstate', () => { if (history.state?.rows) selectRows(history.state.rows); }); // two entries can have the same URL
   addEventListener('hashchange', ({ oldURL, newURL }) => {
-    if (history.state || !store.picked.size) return;
-    if (carriesSelection(read(new URL(oldURL).hash), read(new URL(newURL).hash))) selectRows([...store.picked.values()]);
+    if (history.state?.rows) return;
+    if (store.picked.size && carriesSelection(read(new URL(oldURL).hash), read(new URL(newURL).hash))) selectRows([...store.picked.values()]);
     else store.picked = new Map(); // the entry stays without a selection, so that its panel can choose one
   });
 }

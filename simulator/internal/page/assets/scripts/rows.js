@@ -313,7 +313,8 @@ function classifies(word, r) {
 export function shownBy({ only, text }, r) {
   if (only && r.tone !== only) return false;
   const shows = text && [r.label, r.word, r.due ? '' : r.why, r.net, r.address, r.cluster?.displayName || others].join(' ').toLowerCase();
-  return text.toLowerCase().split(/\s+/).every((word) => shows.includes(word) || identifies(word, r) || classifies(word, r));
+  const phrase = text.trim().toLowerCase(); // an owner can contain spaces
+  return classifies(phrase, r) || phrase.split(/\s+/).every((word) => shows.includes(word) || identifies(word, r) || classifies(word, r));
 }
 
 /** namesOf lists the first four names. @param {{name: string, label?: string}[]} list */

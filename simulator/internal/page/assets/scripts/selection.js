@@ -61,7 +61,7 @@ const appliesTo = (what, r) => what === 'discard' ? r.task?.error : !r.task && (
  */
 export function Selection({ at }) {
   const { picked } = useStore(), what = at.parts[0] || '';
-  useSelection();
+  useSelection([]);
   const chosen = endpoints().filter((r) => picked.has(r.key)), selected = chosen.filter((r) => appliesTo(what, r)), rows = selected.filter((r) => shownBy(at, r));
   const unfit = chosen.filter((r) => !r.task && !appliesTo(what, r));
   const scope = html`${ownersNote(rows)}${unfit.length > 0 && html`<p class="cause">This action is not possible for ${namesOf(unfit)}, which will not be changed.</p>`}${hiddenNote(selected.length - rows.length)}`;
