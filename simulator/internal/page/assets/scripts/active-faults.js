@@ -40,7 +40,7 @@ function describeFault(f, older) {
 }
 
 /** holdsRequests reports whether stopping a fault would end a delay. A negative delay lasts until the client gives up. @param {Fault} f */
-const holdsRequests = (f) => f.kind === 'delay-reply' && !f.delay?.startsWith('-') && store.entries.some((e) => e.Waiting && e.FaultID === f.id);
+const holdsRequests = (f) => parseFloat(f.delay || '') > 0 && store.entries.some((e) => e.Waiting && e.FaultID === f.id);
 
 /** actives returns the active faults, timed faults first and overridden faults last. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
 export function actives({ faults, failures, settings } = store.faults) {

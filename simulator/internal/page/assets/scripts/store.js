@@ -247,6 +247,5 @@ async function readAll() {
 /** keep makes the stored entries equal to the server's journal, from which exports are made. @param {Entry[]} fresh */
 function keep(fresh) {
   const dropped = store.status?.dropped || 0, firstFresh = fresh[0]?.Number ?? Infinity;
-  const kept = store.entries.filter((e) => e.Number > dropped && e.Number < firstFresh);
-  if (fresh.length || kept.length < store.entries.length) store.entries = kept.concat(fresh); // a new array rebuilds the timeline
+  store.entries = store.entries.filter((e) => e.Number > dropped && e.Number < firstFresh).concat(fresh);
 }
