@@ -58,17 +58,20 @@ func TestCancelingDuringActivationLeavesNothingUnfinished(t *testing.T) {
 	b.quiet()
 }
 
-func TestRestartDuringAnActivationStopsNothing(t *testing.T) {
+func TestRestartStopsNoJobThatOnlyWaits(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.add(simulator.EndpointStateDiscovered, "pe")
+	w.add(simulator.EndpointStateDiscovered, "old", "pe")
 	address := testport.Reserve(t)
 	server := serveAt(t, address, w.sim)
 	t.Cleanup(func() { stop(server) })
-	b := open(t, server.URL+"/_sim/")
+	b := open(t, server.URL+"/_sim/#/endpoints/old")
+	b.click("Delete…")
+	b.click("Delete old")
+	b.until(isDeleting + ` && !` + firstJob + `.definition`)
 	b.click("Accept…")
 	b.click("Accept pe")
-	b.until(firstJob + `.accepted`)
+	b.until(savedJobs + `.some(job => job.accepted)`)
 	stop(server)
 	b.sees("Connection lost")
 	restarted, err := simulator.Load(w.save(), &simulator.Options{Clock: simulator.Manual()})
@@ -80,18 +83,34 @@ func TestRestartDuringAnActivationStopsNothing(t *testing.T) {
 	b.wantText(`document.querySelector('.message.bad, .progress')?.innerText ?? ''`, "")
 }
 
-func TestProgressCountsActiveEndpointsDuringASlowRequest(t *testing.T) {
+func TestProgressCountsResultsDuringASlowRequest(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
-	w.add(simulator.EndpointStateDiscovered, "fast", "slow")
-	b := open(t, w.page(""))
-	b.click("Accept…")
-	b.hold(`init?.body?.includes('privateEndpoints/slow')`)
-	b.click("Accept 2")
-	b.until(`window.held.length`)
-	b.sees("0 of 2 done")
-	w.settle()
-	b.sees("1 of 2 done")
-	b.lacks("this tab is trying")
-	b.quiet()
+	for name, test := range map[string]struct {
+		state                simulator.EndpointState
+		offer, start, during string
+		after                string
+	}{
+		"accept":    {simulator.EndpointStateDiscovered, "Accept…", "Accept 2", "Pending", "1 of 2 done"},
+		"delete":    {simulator.EndpointStateDiscovered, "Select all", "Delete 2", "Deleting", "1 of 2 done"},
+		"re-create": {simulator.EndpointStateActive, "Select all", "Re-create 2", "Deleting", "0 of 2 done"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			w.add(test.state, "fast", "slow")
+			b := open(t, w.page(""))
+			b.click(test.offer)
+			if name == "re-create" {
+				b.click("Re-create…")
+			}
+			b.hold(`init?.body?.includes('privateEndpoints/slow')`)
+			b.click(test.start)
+			b.until(`window.held.length && document.querySelector('.rows').innerText.includes(` + quoted(test.during) + `)`)
+			b.wantText(`document.querySelector('.progress [role=status]').innerText`, "0 of 2 done")
+			w.settle()
+			b.sees(test.after)
+			b.lacks("this tab is trying to accept")
+			b.quiet()
+		})
+	}
 }

@@ -60,9 +60,8 @@ func TestBulkRecreation(t *testing.T) {
 func TestBulkDeletionCountsFailuresAndEndsWithAReset(t *testing.T) {
 	t.Parallel()
 	w := newServedWorld(t)
-	for _, name := range []string{"locked", "unlocked"} {
-		w.connect(name, w.cluster, "")
-	}
+	w.create("unlocked", w.cluster.ServiceID) // without a registration, its job only waits after the first request
+	w.connect("locked", w.cluster, "")
 	w.command("AddLock", "scope", w.endpointID("locked"))
 	b := open(t, w.page(""))
 	b.click("Select locked")
@@ -70,6 +69,7 @@ func TestBulkDeletionCountsFailuresAndEndsWithAReset(t *testing.T) {
 	b.click("Delete 2 endpoints")
 	b.sees("1 of 2 failed. Could not delete locked.")
 	b.sees("0 of 2 done, 1 failed")
+	b.until(isDeleting)
 	b.click("Reset…")
 	b.sees("It also cancels this tab’s unfinished changes to 1 endpoint.")
 	b.click("Reset simulator")

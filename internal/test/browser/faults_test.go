@@ -187,10 +187,14 @@ func TestTimelineMarksRealTime(t *testing.T) {
 func TestDelayCanBeStoppedWhileARequestWaits(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.post("faults", `{"kind":"delay-reply","delay":"-1s"}`) // removing this fault would not end its delay
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
-	w.readInBackground(ctx, "pe")
+	for i, delay := range []string{"1s", "-1s"} { // the first delay ends, and removing the second fault would not end its delay
+		w.post("faults", `{"kind":"delay-reply","delay":"`+delay+`"}`)
+		w.readInBackground(ctx, "pe")
+		eventually(t, "a delay of "+delay, func() bool { return w.sim.Faults()[i].Fired > 0 })
+	}
+	w.sim.Advance(time.Second)
 	b := open(t, w.page("#/faults"))
 	b.sees("1 request is waiting")
 	b.verdict("No active faults")
@@ -217,9 +221,12 @@ func TestOverriddenFaultIsMarked(t *testing.T) {
 	for _, limit := range []string{`"times":1`, `"times":-1,"skip":1`, `"times":-1,"method":"PUT"`, `"times":-1,"later":true`, `"times":-1,"kind":"expire-credentials"`} {
 		w.post("faults", `{"cloud":"tidbcloud","status":409,`+limit+`}`) // each leaves some requests to a newer fault
 	}
+	w.post("faults", `{"cloud":"azure","method":"PUT","status":500}`)
 	b := open(t, w.page("#/faults"))
+	b.sees("Return error 500 (overridden)")
 	b.click("Take Azure down")
 	b.sees("Azure is down (overridden)\nNo effect until “Azure is slow” ends.")
+	b.until(`document.querySelector('.cards small').innerText === 'No effect until “Azure is slow” ends'`)
 	b.verdict("Azure is slow")
 	b.click("Take TiDB Cloud down")
 	b.sees("“Return error 409” overrides it for a request that matches both.")

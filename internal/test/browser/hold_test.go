@@ -4,6 +4,8 @@ package browser
 const (
 	stateReads = `url.endsWith('/verdicts')`
 	deletes    = `init?.body?.includes('"DELETE"')`
+	// secondSnapshot is the read with which a new job checks its endpoint before the deletion.
+	secondSnapshot = `url.endsWith('/snapshot') && (window.snapshots = (window.snapshots ?? 0) + 1) === 2`
 )
 
 // hold delays the page's requests that match a condition on url and init, until release is called.

@@ -36,6 +36,7 @@ func TestAnotherClientIsFaster(t *testing.T) {
 		message, status     string
 	}{
 		"clean up, before the plan":     {simulator.EndpointStateRejected, "#/clean", "Delete pe", planning, remove, "pe was already deleted.", ""},
+		"clean up, after the plan":      {simulator.EndpointStateRejected, "#/clean", "Delete pe", secondSnapshot, remove, "pe was already deleted.", ""},
 		"clean up, during the request":  {simulator.EndpointStateGone, "#/clean", "Delete pe", unregistering, unregister, "pe was already deleted.", ""},
 		"re-create, before the plan":    {simulator.EndpointStateRejected, "#/endpoints/pe", "Delete and re-create", planning, remove, "pe was already deleted.", ""},
 		"re-create, during the request": {simulator.EndpointStateWrongAddress, "#/endpoints/pe", "Delete and re-create", unregistering, unregister, "Re-created pe.", "ACTIVE"},

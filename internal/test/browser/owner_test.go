@@ -147,5 +147,9 @@ func TestConfirmationsShowOwners(t *testing.T) {
 	b.verdict("Re-create checkout?")
 	b.sees("Owner: team/pay\n")
 	b.review("confirm-owner")
+	b.load(w.page("#/clean?text=scratch"))
+	b.verdict("Delete 1 endpoint?")
+	b.lacks("Owner:")
+	b.lacks("Endpoints with an owner")
 	b.quiet()
 }

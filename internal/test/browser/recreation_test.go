@@ -58,7 +58,11 @@ func TestRecreationKeepsSettings(t *testing.T) {
 	onBothServers(t, func(t *testing.T, w *world) {
 		wantSettings := w.addRejectedWithSettings()
 		b := open(t, w.page("#/endpoints/pe"))
+		release := b.hold(deletes + ` && init.body.includes('/privateEndpoints/')`)
 		b.click("Delete and re-create")
+		b.settleUntil(w, `window.held.length`)
+		b.wantText(`String(`+firstJob+`.definition?.body.tags.team)`, "orders") // a reload must find the settings
+		release()
 		b.settleUntil(w, isReady)
 		wantSettings()
 		b.quiet()
@@ -323,29 +327,55 @@ func TestRetryKeepsSettingsThatAnEarlierAttemptLacks(t *testing.T) {
 	b.click("Delete and re-create")
 	b.settleUntil(w, isUnfinished)
 	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+
+	release := b.hold(secondSnapshot)
+	b.click("Retry")
+	b.until(`window.held.length`)
+	w.setOwner("new/team") // the kept settings would undo this change
+	w.settle()
+	release()
+	b.until(`document.querySelector('.panel .cause').innerText.startsWith('Another endpoint now has its name.')`)
+
+	w.deletes("pe")
+	w.settle()
 	b.click("Retry")
 	b.settleUntil(w, isReady)
 	wantSettings()
 	b.quiet()
 }
 
-func TestRepairLeavesASuccessorAlone(t *testing.T) {
+// TestRepairLeavesAnotherClientsWorkAlone lets another client repair or replace a failed endpoint first.
+func TestRepairLeavesAnotherClientsWorkAlone(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
-	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
-	w.create("pe", w.cluster.ServiceID)
-	w.settle()
-	b := open(t, w.page("#/endpoints/pe"))
-	b.sees("Repair and accept")
-	release := b.hold(`url.endsWith('/snapshot') || ` + stateReads) // the list must not show that the endpoint is missing
-	b.click("Repair and accept")
-	b.until(`window.held.length`)
-	w.deletes("pe")
-	w.settle()
-	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
-	w.create("pe", w.cluster.ServiceID)
-	w.settle()
-	release()
-	b.sees("It was deleted or re-created after you selected it.")
-	b.quiet()
+	fail := func(w *world) {
+		w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
+		w.create("pe", w.cluster.ServiceID)
+	}
+	for name, test := range map[string]struct {
+		other   func(*world)
+		message string
+	}{
+		"repaired": {func(w *world) { w.create("pe", w.cluster.ServiceID) }, "Repaired pe."},
+		"replaced": {func(w *world) { w.deletes("pe"); w.settle(); fail(w) }, "It was deleted or re-created after you selected it."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			fail(w)
+			w.settle()
+			b := open(t, w.page("#/endpoints/pe"))
+			b.sees("Repair and accept")
+			shown := b.recordMessages()
+			release := b.hold(`url.endsWith('/snapshot') || ` + stateReads) // the list must not show the other client's changes
+			b.click("Repair and accept")
+			b.until(`window.held.length`)
+			test.other(w)
+			w.settle()
+			w.post("faults", `{"method":"PUT","status":403,"times":-1}`) // the tab must not send one
+			release()
+			b.settleUntil(w, `messages.has(`+quoted(test.message)+`) || document.querySelector('.message .bad')`)
+			shown(test.message)
+			b.quiet()
+		})
+	}
 }

@@ -160,6 +160,11 @@ func TestEachHistoryEntryHasItsOwnSelection(t *testing.T) {
 	travel(-1, "live · cluster-1", "")
 	travel(-1, "Clean up", "old")
 
+	b.click("old")
+	b.until(`document.querySelector('.panel header b').innerText === 'old'`)
+	b.click("live")
+	b.verdict("live is ready for connections")
+	b.wantText(`String(history.state)`, "null") // browsers limit how often a page can change its history
 	askToDelete("live")
 	askToDelete("old")
 	travel(-2, "Selection", "live") // both entries have the same URL
@@ -172,6 +177,7 @@ func TestBackArrowKeepsTheSelectionOnAPhone(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
 	w.add(simulator.EndpointStateActive, "a-db", "b-db")
+	w.add(simulator.EndpointStateGone, "old")
 	b := open(t, w.page(""))
 	b.looks(400, 800, "light")
 	b.click("Select a-db")
@@ -180,6 +186,31 @@ func TestBackArrowKeepsTheSelectionOnAPhone(t *testing.T) {
 	b.click("Back")
 	b.click("Select b-db")
 	b.until(checked + ` === 'a-db,b-db'`)
+	b.click("Timeline")
+	b.until(`!document.querySelector('[aria-label="Select all"]')`)
+	b.eval(`history.back()`, nil)
+	b.until(checked + ` === 'a-db,b-db'`)
+
+	// Every other way out of the panel clears the selection.
+	leave := func(button string) {
+		b.Helper()
+		b.click(button)
+		b.until(`!document.querySelector('main.open') && ` + checked + ` === ''`)
+	}
+	b.click("2 selected")
+	b.click("Re-create…")
+	b.verdict("Re-create 2 endpoints?")
+	leave("Cancel")
+	b.click("Select a-db")
+	b.click("1 selected")
+	b.verdict("1 endpoint selected")
+	b.eval(`void (location.hash = '#/clean')`, nil)
+	b.verdict("Delete 1 endpoint?")
+	b.wantText(checked, "old")
+	leave("Back")
+	b.click("Select old")
+	b.click("1 selected")
+	leave("Cancel")
 	b.quiet()
 }
 

@@ -20,8 +20,11 @@ func (w *world) addAppAndDB(appState, dbState simulator.EndpointState) {
 	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"app","subnetId":%q,"state":%q}`, w.subnet, appState))
 }
 
-// firstJob is the first job that the tab has saved.
-const firstJob = `JSON.parse(sessionStorage.getItem('privatelinksim-jobs')).list[0]`
+// savedJobs are the jobs that the tab has saved, and firstJob is the first of them.
+const (
+	savedJobs = `JSON.parse(sessionStorage.getItem('privatelinksim-jobs')).list`
+	firstJob  = savedJobs + `[0]`
+)
 
 // isDeleting is true once the job has sent its first deletion. The progress bar can appear earlier.
 const isDeleting = firstJob + `.steps[0].startsWith('WaitFor')`

@@ -134,6 +134,9 @@ func TestNodeGroupsAndNamesakesAreToldApart(t *testing.T) {
 	b.quiet()
 }
 
+// subnetOptions lists the subnets that the wizard offers.
+const subnetOptions = `[...document.querySelectorAll('.steps option')].map(e => e.text).join()`
+
 func TestWizardOffersTheNetworksOfEveryPage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
@@ -142,7 +145,27 @@ func TestWizardOffersTheNetworksOfEveryPage(t *testing.T) {
 	}
 	b := open(t, w.page("#/new/"+w.cluster.NodeGroupID))
 	b.until(`document.querySelector('.steps option')`)
-	b.wantText(`[...document.querySelectorAll('.steps option')].map(e => e.text).join()`, "vnet/default,New virtual network…")
+	b.wantText(subnetOptions, "vnet/default,New virtual network…")
+	b.quiet()
+}
+
+func TestWizardIgnoresALateListOfNetworks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	b := open(t, w.page(""))
+	b.verdict("Which cluster")
+	b.eval(`window.real = fetch, void (window.fetch = async (url, init) => {
+		if (!url.includes('virtualNetworks')) return real(url, init);
+		window.fetch = real;
+		const text = await (await real(url, init)).text();
+		return {ok: true, text: () => new Promise(done => { window.release = () => done(text); })};
+	})`, nil)
+	b.click("Continue")
+	b.until(`window.release`)
+	w.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "later"})
+	b.until(subnetOptions + `.includes('later/default')`)
+	b.eval(`release(), new Promise(requestAnimationFrame)`, nil)
+	b.wantText(`String(`+subnetOptions+`.includes('later/default'))`, "true")
 	b.quiet()
 }
 
