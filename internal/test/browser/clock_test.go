@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf16"
 
 	"github.com/chromedp/cdproto/browser"
@@ -28,7 +29,9 @@ func TestButtonsStay(t *testing.T) {
 			b.eval(`Object.fromEntries([...document.querySelectorAll('.clock button, .top a')].filter(e => e.getClientRects().length && !e.closest('.message')).map(e => { const r = e.getBoundingClientRect(); return [e.id || e.textContent, [r.x, r.y, r.width, r.height]]; }))`, &at)
 			return at
 		}
+		advanced := w.sim.Now().Add(time.Minute)
 		b.click("+1 min")
+		eventually(t, "the clock to advance", func() bool { return !w.sim.Now().Before(advanced) }) // it would skip the next events
 		want := places()
 		same := func(when string) {
 			t.Helper()

@@ -75,6 +75,8 @@ func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.verdict("Loaded saved.json")
 	b.lacks("Could not load")
+	b.until(warns)
+	b.click("Dismiss the message")
 	b.click("Pause")
 	b.click("Reset…")
 	b.verdict("Reset the simulator?")

@@ -132,6 +132,20 @@ func TestBackRestoresTheSelection(t *testing.T) {
 	b.quiet()
 }
 
+func TestFocusedFilterFollowsTheBackButton(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateActive, "live")
+	b := open(t, w.page(""))
+	b.click("live")
+	b.verdict("live is ready for connections")
+	b.eval(`{ const f = document.querySelector('#filter'); f.focus(); f.value = 'team/pay'; f.dispatchEvent(new Event('input')); }`, nil)
+	b.sees("No endpoint matches “team/pay”")
+	b.eval(`history.back()`, nil)
+	b.until(`!document.body.innerText.includes('No endpoint matches')`)
+	b.wantText(`document.activeElement.id + '=' + document.activeElement.value`, "filter=")
+}
+
 func TestEachHistoryEntryHasItsOwnSelection(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)

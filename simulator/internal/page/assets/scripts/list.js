@@ -16,12 +16,10 @@ const refilter = (at, filter) => link(at.panel, at.parts, { ...at, ...filter });
  * @param {{at: Address, label: string, choices: [string, string, number | '', unknown?][], fresh?: unknown, more?: unknown}} props
  */
 export function Bar({ at, label, choices, fresh, more }) {
-  const input = useRef(/** @type {HTMLInputElement | null} */ (null));
-  // Typing updates the URL. The URL updates the field only when the field is not focused.
-  const value = document.activeElement === input.current && input.current ? input.current.value : at.text;
+  const { text } = read(location.hash); // typing changes the URL at once, but at only after an event
   return html`<div class="bar"><nav class="counts" aria-label="Show">${choices.map(([only, name, n, mark]) => html`<a key=${only} href=${refilter(at, { only })}
       aria-label=${`${name} ${n}`.trim()} aria-current=${at.only === only ? 'true' : undefined}>${mark}<span class=${mark ? 'word' : ''}>${name}</span>${n !== '' && html` <b class=${n === 0 ? 'soft' : ''} style=${{ minWidth: `${String(choices[0][2]).length}ch` }}>${n}</b>`}</a>`)}</nav>${fresh}
-    <label class="filter push"><span class="hidden">${label}</span><input id="filter" type="search" placeholder="Filter" ref=${input} value=${value}
+    <label class="filter push"><span class="hidden">${label}</span><input id="filter" type="search" placeholder="Filter" value=${text}
       onInput=${(/** @type {{target: HTMLInputElement}} */ e) => go(refilter(at, { text: e.target.value }), true)}/><kbd aria-hidden="true">/</kbd></label>${more}</div>`;
 }
 
@@ -70,7 +68,6 @@ export function onKey(event) {
     if (target === filter) leaveField(target);
     const open = at.panel !== at.view || at.parts.length > 0;
     if ((at.text || at.only) && (target === filter || !open)) {
-      if (filter) filter.value = '';
       go(refilter(at, { text: '', only: '' }), true);
     } else if (open) {
       if (target.closest('.panel')) /** @type {HTMLElement | null} */ (document.querySelector('.rows .name a[aria-current]'))?.focus();

@@ -54,6 +54,9 @@ async function replaceState(request) {
   return { variables: [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))], resumed: Boolean(wasPaused && !clock.paused) };
 }
 
+/** @param {string[]} names the variables that have changed */
+const copyAgain = (names) => `Copy the variables again, because ${names.length} of them changed.`;
+
 /** loadError words an error for a user of the Save button, instead of a caller of the API. @param {unknown} e */
 const loadError = (e) => messageOf(e).replace(/ \(expected the output of .*?\): simulator: load/, '').replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.');
 
@@ -63,6 +66,7 @@ async function load(file, show) {
     throw new Error(`Could not load ${file.name}. ${loadError(e)}`);
   });
   show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), ...effects });
+  if (effects.variables.length) warn(copyAgain(effects.variables));
   store.file = null;
   changed();
 }
@@ -71,7 +75,7 @@ async function load(file, show) {
 async function reset() {
   const cancels = jobs().length > 0, { variables: names, resumed } = await replaceState(() => call('POST', 'reset'));
   const done = `The simulator was reset${resumed ? ', and its clock has resumed' : ''}.`;
-  if (names.length) warn(`Copy the variables again, because ${names.length} of them changed. ${done}`);
+  if (names.length) warn(`${copyAgain(names)} ${done}`);
   else if (!cancels) say(done);
   go('#/endpoints');
 }
