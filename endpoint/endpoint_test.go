@@ -37,8 +37,8 @@ func TestMethodsWithoutAClientDoNotPanic(t *testing.T) {
 		for i := range value.NumMethod() {
 			method := value.Method(i)
 			var args []reflect.Value
-			for j := range method.Type().NumIn() {
-				args = append(args, reflect.Zero(method.Type().In(j)))
+			for in := range method.Type().Ins() {
+				args = append(args, reflect.Zero(in))
 			}
 			results := method.Call(args)
 			if len(args) == 0 || args[0].Type() != reflect.TypeFor[context.Context]() {

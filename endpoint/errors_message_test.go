@@ -104,7 +104,7 @@ func TestUntrustedCertificateHasARemedy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		clouds := fixture.ForTest(t, nil)
-		options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: untrustedServer{}}}
+		options := &endpoint.ClientOptions{Transport: untrustedServer{}}
 		client, err := endpoint.NewClientWithCredentials(clouds.AzureCredential, clouds.TiDBCredential, options)
 		if err != nil {
 			t.Fatal(err)

@@ -38,8 +38,8 @@ func TestEveryMethodUsesTheAPIVersion(t *testing.T) {
 				t.Fatal(err)
 			}
 			results := callEveryMethod(t, sim, client)
-			for i := range reflect.TypeOf(client).NumMethod() {
-				name := reflect.TypeOf(client).Method(i).Name
+			for method := range reflect.TypeOf(client).Methods() {
+				name := method.Name
 				if err, called := results[name]; !called || err != nil {
 					t.Errorf("APIVersion %q: %s: called %t, error %v", option, name, called, err)
 				}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/to"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
@@ -76,7 +75,7 @@ func addSecurityGroups(groups []*armnetwork.ApplicationSecurityGroup, ids []stri
 		id = failure.Pasted(id)
 		if key := strings.ToLower(id); !present[key] {
 			present[key] = true
-			groups = append(groups, &armnetwork.ApplicationSecurityGroup{ID: to.Ptr(id)})
+			groups = append(groups, &armnetwork.ApplicationSecurityGroup{ID: new(id)})
 		}
 	}
 	return groups

@@ -15,7 +15,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/google/go-cmp/cmp"
@@ -488,7 +487,7 @@ func TestWorkloadIdentity(t *testing.T) {
 				t.Fatal(err)
 			}
 			credential, err := azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{
-				ClientOptions: azcore.ClientOptions{Transport: sim}, TenantID: sim.Account().TenantID, ClientID: sim.Account().ClientID, TokenFilePath: file,
+				Transport: sim, TenantID: sim.Account().TenantID, ClientID: sim.Account().ClientID, TokenFilePath: file,
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -544,7 +543,7 @@ func TestManagedIdentity(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			credential, err := azidentity.NewManagedIdentityCredential(&azidentity.ManagedIdentityCredentialOptions{ClientOptions: azcore.ClientOptions{Transport: sim}, ID: test.id})
+			credential, err := azidentity.NewManagedIdentityCredential(&azidentity.ManagedIdentityCredentialOptions{Transport: sim, ID: test.id})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -42,7 +42,7 @@ func (d door) tell(now time.Time, command string, args any, faultID string) {
 	if err != nil {
 		panic(fmt.Sprintf("simulator: cannot add %s to the journal: %v", command, err)) // arguments are plain values
 	}
-	d.journal.add(heldEntry{Entry: Entry{Time: now, Cloud: string(kernel.None), Caller: d.caller, Command: command, Arguments: string(text), FaultID: faultID}})
+	d.journal.add(heldEntry{Time: now, Cloud: string(kernel.None), Caller: d.caller, Command: command, Arguments: string(text), FaultID: faultID})
 }
 
 // apply runs a command that changes or reads the clouds, and records it. It returns

@@ -11,7 +11,6 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/to"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -20,10 +19,10 @@ import (
 // endpointRequest returns the body of a request that creates a private endpoint for TiDB Cloud.
 func endpointRequest(subnetID, serviceID string) armnetwork.PrivateEndpoint {
 	connection := &armnetwork.PrivateLinkServiceConnection{
-		Name:       to.Ptr("tidb"),
+		Name:       new("tidb"),
 		Properties: &armnetwork.PrivateLinkServiceConnectionProperties{PrivateLinkServiceID: &serviceID},
 	}
-	return armnetwork.PrivateEndpoint{Location: to.Ptr("eastus2"), Properties: &armnetwork.PrivateEndpointProperties{
+	return armnetwork.PrivateEndpoint{Location: new("eastus2"), Properties: &armnetwork.PrivateEndpointProperties{
 		Subnet:                              &armnetwork.Subnet{ID: &subnetID},
 		ManualPrivateLinkServiceConnections: []*armnetwork.PrivateLinkServiceConnection{connection},
 	}}
@@ -37,7 +36,7 @@ func ExampleSimulator_InjectFault() {
 	}
 	cluster := sim.AddCluster(simulator.Cluster{})
 	subnet := sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-	options := &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim, Retry: policy.RetryOptions{MaxRetries: -1}}}
+	options := &arm.ClientOptions{Transport: sim, Retry: policy.RetryOptions{MaxRetries: -1}}
 	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
 	if err != nil {
 		log.Fatal(err)
@@ -51,7 +50,7 @@ func ExampleSimulator_InjectFault() {
 func ExampleSimulator_SetReadLag() {
 	sim := simulator.New(&simulator.Options{Clock: simulator.Manual(), Record: true})
 	cluster, subnet := sim.AddCluster(simulator.Cluster{}), sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-	options := &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}
+	options := &arm.ClientOptions{Transport: sim}
 	client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
 	if err != nil {
 		log.Fatal(err)

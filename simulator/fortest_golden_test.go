@@ -11,7 +11,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
@@ -73,7 +72,7 @@ func clientWithPrivateKey(t *testing.T, sim *simulator.Simulator, private string
 	t.Helper()
 	credential, err := tidbcloud.NewCredential(sim.Account().APIKey.Public, private)
 	succeed(t, err)
-	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}})
+	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{Transport: sim})
 	succeed(t, err)
 	return client
 }

@@ -3,7 +3,6 @@ package simulator_test
 import (
 	"testing"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 
@@ -16,7 +15,7 @@ func TestSimulatorsShareNoManagedIdentityToken(t *testing.T) {
 	for range 2 {
 		sim := simulator.ForTest(t, nil)
 		credential, err := azidentity.NewManagedIdentityCredential(&azidentity.ManagedIdentityCredentialOptions{
-			ClientOptions: azcore.ClientOptions{Transport: sim},
+			Transport: sim,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -23,10 +23,10 @@ func (s *Simulator) recovered(now time.Time, q *kernel.Request, entries int, cau
 	}
 	response := refuse(http.StatusInternalServerError, "SimulatorInternalError", message)
 	response.Cloud, response.Route = kernel.None, "internal error"
-	s.journal.add(heldEntry{Entry: Entry{
+	s.journal.add(heldEntry{
 		Time: now, Cloud: string(response.Cloud), Method: q.Method, Path: q.Path, Query: redact.Query(q.Query),
 		Route: response.Route, Status: response.Status, Caller: q.Cause.Caller,
-	}})
+	})
 	return answered{Reply: response, number: s.journal.total(), at: now}
 }
 

@@ -14,8 +14,6 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/to"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 	"github.com/google/go-cmp/cmp"
 
@@ -151,7 +149,7 @@ func TestSteeringWhatIsNotThere(t *testing.T) {
 
 // armOptions returns options that connect an unmodified Azure client to the simulator.
 func armOptions(sim *simulator.Simulator) *arm.ClientOptions {
-	return &arm.ClientOptions{ClientOptions: policy.ClientOptions{Transport: sim}}
+	return &arm.ClientOptions{Transport: sim}
 }
 
 func endpointsClient(t testing.TB, sim *simulator.Simulator) *armnetwork.PrivateEndpointsClient {
@@ -172,14 +170,14 @@ func endpointsClientWith(t testing.TB, sim *simulator.Simulator, options *arm.Cl
 // Cloud.
 func manualEndpoint(subnetID, serviceID string) armnetwork.PrivateEndpoint {
 	return armnetwork.PrivateEndpoint{
-		Location: to.Ptr("eastus2"),
+		Location: new("eastus2"),
 		Properties: &armnetwork.PrivateEndpointProperties{
 			Subnet: &armnetwork.Subnet{ID: &subnetID},
 			ManualPrivateLinkServiceConnections: []*armnetwork.PrivateLinkServiceConnection{{
-				Name: to.Ptr("tidb"),
+				Name: new("tidb"),
 				Properties: &armnetwork.PrivateLinkServiceConnectionProperties{
 					PrivateLinkServiceID: &serviceID,
-					RequestMessage:       to.Ptr("please"),
+					RequestMessage:       new("please"),
 				},
 			}},
 		},
@@ -280,7 +278,7 @@ func tidbClient(t testing.TB, sim *simulator.Simulator) *tidbcloud.Client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}})
+	client, err := tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{Transport: sim})
 	if err != nil {
 		t.Fatal(err)
 	}

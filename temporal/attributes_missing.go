@@ -85,8 +85,7 @@ func queryAttributes(ctx context.Context, connection client.Client, namespace st
 		_, err := connection.CountWorkflow(ctx, &workflowservice.CountWorkflowExecutionsRequest{
 			Namespace: namespace, Query: strings.Join(names, " < 0 AND ") + " < 0", // matches no workflow
 		})
-		var invalid *serviceerror.InvalidArgument
-		if errors.As(err, &invalid) {
+		if _, ok := errors.AsType[*serviceerror.InvalidArgument](err); ok {
 			return false, nil
 		}
 		return err == nil, err
@@ -131,11 +130,12 @@ func (s searchAttributes) remedy(namespace string) string {
 	}
 	lacks := "the namespace lacks search attributes: "
 	if cloudNamespace.MatchString(namespace) {
-		create := "tcld namespace search-attributes add --namespace " + namespace
+		var create strings.Builder
+		create.WriteString("tcld namespace search-attributes add --namespace " + namespace)
 		for _, name := range missing {
-			create += " --search-attribute " + name + "=Int"
+			create.WriteString(" --search-attribute " + name + "=Int")
 		}
-		return lacks + "create them with " + create
+		return lacks + "create them with " + create.String()
 	}
 	const operator = "temporal operator search-attribute "
 	var commands []string

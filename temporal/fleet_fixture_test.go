@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
@@ -173,7 +171,7 @@ func (d *drivenFleet) newWorker(transport transportFunc) {
 	key := d.clouds.Simulator.Account().APIKey
 	credential, err := tidbcloud.NewCredential(key.Public, string(key.Private))
 	d.must(err)
-	d.worker, err = endpoint.NewClientWithCredentials(d.clouds.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: transport}})
+	d.worker, err = endpoint.NewClientWithCredentials(d.clouds.AzureCredential, credential, &endpoint.ClientOptions{Transport: transport})
 	d.must(err)
 }
 

@@ -60,7 +60,7 @@ func (s *handingOver) UpdateWorkflow(ctx context.Context, options client.UpdateW
 
 func TestStartingSetIsSentAgainAfterAHandover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := &handingOver{overloaded: overloaded{noRun: true}}
+		server := &handingOver{noRun: true}
 		if err := NewClient(server, "fleets", nil).Set(t.Context(), "production", spec("a")); err != nil || server.accepted != 1 {
 			t.Errorf("got %v and %d accepted calls, want no error and one call", err, server.accepted)
 		}

@@ -157,13 +157,13 @@ func TestStatusFollowsContinueAsNew(t *testing.T) {
 	e := play(t, time.Hour)
 	e.update(0, UpdateSet, []endpoint.Spec{spec("a")})
 	e.run(time.Minute)
-	status, err := NewClient(&continuing{failing: failing{environment: e}}, "fleets", nil).Status(t.Context(), "production")
+	status, err := NewClient(&continuing{environment: e}, "fleets", nil).Status(t.Context(), "production")
 	if err != nil || status.Ended != "" || status.Ready != 1 {
 		t.Errorf("%+v, %v", status, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := NewClient(&continuing{failing: failing{environment: e}}, "fleets", nil).Status(ctx, "production"); !errors.Is(err, context.Canceled) {
+	if _, err := NewClient(&continuing{environment: e}, "fleets", nil).Status(ctx, "production"); !errors.Is(err, context.Canceled) {
 		t.Errorf("with a canceled context: %v", err)
 	}
 }

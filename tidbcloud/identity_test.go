@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/tracing"
 
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -83,7 +82,7 @@ func TestSpanTellsOfAReplyAboutSomethingElse(t *testing.T) {
 		}, nil)
 	}, nil)
 	client := mustClient(t, &tidbcloud.ClientOptions{
-		ClientOptions: azcore.ClientOptions{Transport: replies(reply{Body: `{"clusterId":"9"}`}), TracingProvider: provider},
+		Transport: replies(reply{Body: `{"clusterId":"9"}`}), TracingProvider: provider,
 	})
 	if _, err := client.GetCluster(t.Context(), clusterID, nil); !strings.Contains(failures["Client.GetCluster"], "different resource: cluster 9") {
 		t.Errorf("error %v, but the spans have %q", err, failures)

@@ -6,7 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/tidbcloud"
@@ -18,7 +17,7 @@ func TestNegativeRetryDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		service := replies(refuse(http.StatusInternalServerError, "{}"), reply{Body: `{"clusterId":"` + clusterID + `","state":"ACTIVE"}`})
 		client, err := tidbcloud.NewClient(newCredential(t), &tidbcloud.ClientOptions{
-			ClientOptions: azcore.ClientOptions{Transport: service, Retry: policy.RetryOptions{RetryDelay: -1}},
+			Transport: service, Retry: policy.RetryOptions{RetryDelay: -1},
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/cloud"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/google/go-cmp/cmp"
 
@@ -82,7 +81,7 @@ func TestEachURLVariableHasItsOwnDefault(t *testing.T) {
 				}
 
 				recorder := &signInRecorder{sim: clouds.Simulator}
-				config, err := endpointenv.Load(&endpointenv.LoadOptions{ClientOptions: policy.ClientOptions{Transport: recorder, Cloud: test.cloud}})
+				config, err := endpointenv.Load(&endpointenv.LoadOptions{Transport: recorder, Cloud: test.cloud})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -222,7 +222,7 @@ func TestChangedConfigKeepsTheWaits(t *testing.T) {
 		// Only the Azure client has the configuration, so nothing would notice the other cloud.
 		azure, err := privatelink.NewClient(config.AzureCredential, &privatelink.ClientOptions{ClientOptions: arm.ClientOptions{ClientOptions: config.ClientOptions}})
 		check(t, err)
-		tidb, err := tidbcloud.NewClient(config.TiDBCredential, &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: c.Simulator}})
+		tidb, err := tidbcloud.NewClient(config.TiDBCredential, &tidbcloud.ClientOptions{Transport: c.Simulator})
 		check(t, err)
 		client, err = endpoint.NewClient(azure, tidb, &endpoint.ClientOptions{ClientOptions: config.ClientOptions})
 		check(t, err)

@@ -15,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -138,7 +137,7 @@ func (n *network) client(t *testing.T, base *http.Transport) *endpoint.Client {
 	t.Cleanup(func() { http.DefaultTransport = original })
 	http.DefaultTransport = base
 	client, err := endpointenv.NewClient(&endpoint.ClientOptions{
-		ClientOptions: azcore.ClientOptions{Retry: policy.RetryOptions{RetryDelay: time.Microsecond}},
+		Retry:         policy.RetryOptions{RetryDelay: time.Microsecond},
 		PollFrequency: time.Millisecond,
 	})
 	if err != nil {

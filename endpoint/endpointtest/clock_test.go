@@ -106,8 +106,7 @@ func (start situation) setUp(ctx context.Context, t *testing.T, options endpoint
 func TestEveryOperationIsInTheTable(t *testing.T) {
 	for _, value := range []any{&endpoint.Client{}, &endpoint.EndpointService{}, &endpoint.Endpoint{}} {
 		typ := reflect.TypeOf(value)
-		for i := range typ.NumMethod() {
-			method := typ.Method(i)
+		for method := range typ.Methods() {
 			name := typ.Elem().Name() + "." + method.Name
 			if method.Type.NumIn() > 1 && method.Type.In(1) == reflect.TypeFor[context.Context]() && operations[name] == nil {
 				t.Errorf("add %s to operations", name)

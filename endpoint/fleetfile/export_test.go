@@ -109,8 +109,8 @@ func TestExportOfAnEndpointWithTwoRegistrations(t *testing.T) {
 					f.check(f.Simulator.InjectFault(simulator.Fault{Path: tt.denied, Status: 403, Code: "AuthorizationFailed", Times: -1}))
 				}
 				file, err := fleetfile.Export(f.Context(), f.Client, &fleetfile.ExportOptions{
-					ListOptions: endpoint.ListOptions{ClusterIDs: []string{"1", "2"}},
-					Omitted:     func(privatelink.PrivateEndpointID) { f.Error("the endpoint was reported as not connected") },
+					ClusterIDs: []string{"1", "2"},
+					Omitted:    func(privatelink.PrivateEndpointID) { f.Error("the endpoint was reported as not connected") },
 				})
 				if !errors.Is(err, tt.err) {
 					f.Errorf("got %v, want %v", err, tt.err)

@@ -4,9 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/to"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -18,18 +16,18 @@ func TestCreatePrivateEndpoint(t *testing.T) {
 		cluster := sim.AddCluster(simulator.Cluster{})
 		subnetID := sim.AddVirtualNetwork(simulator.VirtualNetwork{}) // resource group "network", eastus2
 
-		options := &arm.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}}
+		options := &arm.ClientOptions{Transport: sim}
 		client, err := armnetwork.NewPrivateEndpointsClient(sim.Account().SubscriptionID, sim.Credential(), options)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		poller, err := client.BeginCreateOrUpdate(t.Context(), "network", "orders", armnetwork.PrivateEndpoint{
-			Location: to.Ptr("eastus2"),
+			Location: new("eastus2"),
 			Properties: &armnetwork.PrivateEndpointProperties{
 				Subnet: &armnetwork.Subnet{ID: &subnetID},
 				ManualPrivateLinkServiceConnections: []*armnetwork.PrivateLinkServiceConnection{{
-					Name:       to.Ptr("tidb"),
+					Name:       new("tidb"),
 					Properties: &armnetwork.PrivateLinkServiceConnectionProperties{PrivateLinkServiceID: &cluster.ServiceID},
 				}},
 			},

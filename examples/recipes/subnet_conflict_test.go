@@ -8,7 +8,6 @@ import (
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore/arm"
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore/to"
 	"github.com/Azure/azure-sdk-for-go/sdk/resourcemanager/network/armnetwork/v12"
 
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -18,13 +17,13 @@ func TestSubnetConflict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulator.ForTest(t, &simulator.Options{Durations: simulator.NoDurations()})
 		sim.AddVirtualNetwork(simulator.VirtualNetwork{SubnetPrefix: "10.0.0.0/24"})
-		options := &arm.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}}
+		options := &arm.ClientOptions{Transport: sim}
 		client, err := armnetwork.NewSubnetsClient(sim.Account().SubscriptionID, sim.Credential(), options)
 		if err != nil {
 			t.Fatal(err)
 		}
 		begin := func(name, prefix string) error {
-			subnet := armnetwork.Subnet{Properties: &armnetwork.SubnetPropertiesFormat{AddressPrefix: to.Ptr(prefix)}}
+			subnet := armnetwork.Subnet{Properties: &armnetwork.SubnetPropertiesFormat{AddressPrefix: new(prefix)}}
 			_, err := client.BeginCreateOrUpdate(t.Context(), "network", "vnet", name, subnet, nil)
 			return err
 		}

@@ -19,7 +19,7 @@ func TestTokenRenewal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulator.ForTest(t, nil)
 		sim.AddVirtualNetwork(simulator.VirtualNetwork{})
-		options := &arm.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}}
+		options := &arm.ClientOptions{Transport: sim}
 		client, err := armnetwork.NewVirtualNetworksClient(sim.Account().SubscriptionID, sim.Credential(), options)
 		if err != nil {
 			t.Fatal(err)

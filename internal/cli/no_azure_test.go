@@ -64,7 +64,7 @@ func TestNoAzureUsesOnlyTheAPIKey(t *testing.T) {
 func TestAcceptAndRejectChangeNothingElse(t *testing.T) {
 	t.Parallel()
 	cases := testsize.Table(t)
-	for _, state := range strings.Fields("Creating Discovered Pending Active Failed Rejected Disconnected Deleting Gone WrongAddress") {
+	for state := range strings.FieldsSeq("Creating Discovered Pending Active Failed Rejected Disconnected Deleting Gone WrongAddress") {
 		for _, line := range []string{"accept orders", "accept orders --no-azure --ip 10.0.0.4", "reject orders --yes", "reject orders --yes --no-azure"} {
 			cases.Add(state+" "+line, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {

@@ -31,8 +31,8 @@ func TestReplacementOffersAFleetNoAdoption(t *testing.T) {
 			ProvisioningState: privatelink.ProvisioningStateSucceeded, ConnectionStatus: privatelink.ConnectionStatusPending,
 			ServiceID: "service", SubnetID: privatelink.SubnetID{Name: "theirs"}, Connection: model.Connection{ID: "7", Status: model.StatusFailed},
 		},
+		Replacing: true,
 	}
-	now.Replacing = true
 	const want = "use another endpoint name, because the existing endpoint may be in use. To drop this member, call Release"
 	_, err := Connecting().Decide(model.Spec{SubnetID: privatelink.SubnetID{Name: "ours"}, MaxReplacements: 1}, now)
 	if failure.CodeOf(err) != failure.CodeMismatch || !strings.HasSuffix(err.Error(), want) {

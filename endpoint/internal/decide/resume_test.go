@@ -58,7 +58,7 @@ func TestAfterFailure(t *testing.T) {
 		after time.Duration
 		want  Memory
 	}{
-		"confirmed error":                        {failure.ErrUnusable, 0, Memory{Doubt: doubt.Settled(), Changes: Changes{Replacing: true, Replaced: 1}}},
+		"confirmed error":                        {failure.ErrUnusable, 0, Memory{Doubt: doubt.Settled(), Replacing: true, Replaced: 1}},
 		"request failed during the confirmation": {failure.ErrPermission, time.Minute, Memory{Changes: now.Changes}},
 		"request failed after it":                {failure.ErrPermission, 2 * time.Minute, Memory{Doubt: doubt.Settled(), Changes: now.Changes}},
 	} {

@@ -50,9 +50,7 @@ func (v *verification) contradiction() string {
 
 func (v *verification) failedCheck() decide.FailedCheck {
 	return decide.FailedCheck{
-		Situation: decide.Situation{
-			Service: v.service, Endpoint: v.endpoint, History: decide.History{Paired: v.paired}, DeletedAt: v.deletedAt, AddressDenied: v.addressDenied,
-		},
+		Service: v.service, Endpoint: v.endpoint, Paired: v.paired, DeletedAt: v.deletedAt, AddressDenied: v.addressDenied,
 		Seen: v.recent, ServiceWasReady: v.serviceWasReady,
 		Duplicate: errors.Is(v.validateErr, failure.CodeAlreadyExists), Denied: errors.Is(v.validateErr, failure.ErrPermission),
 	}

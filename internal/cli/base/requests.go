@@ -52,8 +52,7 @@ func exchangeText(req *http.Request, resp *http.Response, err error, took time.D
 	text := req.Method + " " + redacted(req.URL) + " -> "
 	took = took.Round(time.Millisecond)
 	if err != nil {
-		var transport *url.Error
-		if errors.As(err, &transport) {
+		if transport, ok := errors.AsType[*url.Error](err); ok {
 			err = transport.Err // the outer error repeats the whole URL
 		}
 		return fmt.Sprintf("%sfailed after %s: %s", text, took, failure.Plainly(err))

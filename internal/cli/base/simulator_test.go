@@ -18,7 +18,7 @@ func TestSampleDataIsCompleteDespiteThrottling(t *testing.T) {
 		if err := sim.InjectFault(fault); err != nil {
 			t.Fatal(err)
 		}
-		app := &App{Machine: Machine{Log: io.Discard, Getenv: func(string) string { return "" }}}
+		app := &App{Log: io.Discard, Getenv: func(string) string { return "" }}
 		if err := app.populate(t.Context(), sim); err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +33,7 @@ func TestSampleDataNeedsNoWaitOnAFastClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clock := simulator.Speed(simulatedSpeed)
 		sim := simulator.ForTest(t, &simulator.Options{Clock: clock})
-		app := &App{Machine: Machine{Log: io.Discard, Getenv: func(string) string { return "" }, clock: clock}}
+		app := &App{Log: io.Discard, Getenv: func(string) string { return "" }, clock: clock}
 		start, simulatedStart := time.Now(), sim.Now()
 		if err := app.populate(t.Context(), sim); err != nil {
 			t.Fatal(err)

@@ -19,7 +19,7 @@ func TestPromptPausesARunningTimer(t *testing.T) {
 		11 * time.Minute: 11 * time.Minute, // a command that has timed out does not wait for an answer
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			a, start := &App{Machine: Machine{Log: io.Discard}, timer: &commandTimer{parent: t.Context()}}, time.Now()
+			a, start := &App{Log: io.Discard, timer: &commandTimer{parent: t.Context()}}, time.Now()
 			ctx := pipeline.With(a.timer.start(timeout), pipeline.Call{WillChange: true})
 			time.Sleep(promptAfter)
 			_, _ = a.prompt(ctx, slowly, "")

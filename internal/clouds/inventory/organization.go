@@ -205,8 +205,7 @@ func noteUnread(err error, projects []string) {
 	if len(projects) > 1 {
 		note = fmt.Sprintf("%d projects were not read, including %s", len(projects), projects[0])
 	}
-	var typed *failure.Error
-	if errors.As(err, &typed) {
+	if typed, ok := errors.AsType[*failure.Error](err); ok {
 		failure.AddNote(typed, note)
 	}
 }

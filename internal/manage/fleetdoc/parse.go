@@ -56,7 +56,7 @@ func parse(text []byte) (*File, error) {
 	case root.Kind != yaml.MappingNode:
 		return nil, WithExample("line %d: expected a top-level \"endpoints\" field", root.Line)
 	}
-	p := parser{Reader: yamlfile.Reader{MaxKeys: maxMappingKeys}, fleet: &File{}}
+	p := parser{MaxKeys: maxMappingKeys, fleet: &File{}}
 	fields, err := p.namedFields(root)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"testing"
 
@@ -30,12 +31,10 @@ func TestScreenshots(t *testing.T) {
 		b := open(t, w.page(""))
 		views := map[string]string{"endpoints": "#/endpoints", "timeline": "#/timeline", "faults": "#/faults"}
 		if count == 20 {
-			for name, fragment := range map[string]string{
+			maps.Copy(views, map[string]string{
 				"broken": "#/endpoints/mailer", "working": "#/endpoints/orders-api", "new": "#/new", "accept": "#/new//returns", "ready": "#/new//refunds", "connect": "#/connect",
 				"clean": "#/clean", "request": "#/timeline/40", "todo": "#/todo", "reset": "#/reset", "own-fault": "#/faults/now", "no-match": "#/endpoints?text=nowhere",
-			} {
-				views[name] = fragment
-			}
+			})
 		}
 		for name, fragment := range views {
 			for _, width := range []int64{1440, 1024, 390} {

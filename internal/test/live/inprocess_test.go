@@ -39,7 +39,7 @@ type localClouds struct {
 func newLocalClouds(t *testing.T, differ difference) *localClouds {
 	t.Helper()
 	sim := simulator.New(&simulator.Options{Record: true}) // for SetReadLag
-	c := &localClouds{clouds: clouds{sim: sim, cluster: sim.AddCluster(simulator.Cluster{})}, t: t, differ: differ}
+	c := &localClouds{sim: sim, cluster: sim.AddCluster(simulator.Cluster{}), t: t, differ: differ}
 	account := sim.Account()
 	c.settings = settings{
 		subscription: account.SubscriptionID, publicKey: account.APIKey.Public, privateKey: account.APIKey.Private,

@@ -121,8 +121,7 @@ func fill(v reflect.Value) {
 		fill(key)
 		v.SetMapIndex(key, reflect.Zero(v.Type().Elem()))
 	case reflect.Struct:
-		for i := range v.NumField() {
-			f := v.Field(i)
+		for _, f := range v.Fields() {
 			fill(reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem())
 		}
 	case reflect.Interface:

@@ -67,11 +67,12 @@ func typeOf(path string) string {
 	path = strings.ToLower(path)
 	_, rest, _ := strings.Cut(path[max(strings.LastIndex(path, "/providers/"), 0):], "/providers/")
 	words := strings.Split(rest, "/")
-	typ := words[0]
+	var typ strings.Builder
+	typ.WriteString(words[0])
 	for i := 1; i+1 < len(words); i += 2 {
-		typ += "/" + words[i]
+		typ.WriteString("/" + words[i])
 	}
-	return typ
+	return typ.String()
 }
 
 // has reports whether a field is secret, either by the API specification or by its name.

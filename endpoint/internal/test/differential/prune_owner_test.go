@@ -14,8 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
@@ -196,7 +194,7 @@ func (p *portals) wanters(name string) (n int) {
 func (p *portals) prune(owner string, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	client := must(endpoint.NewClientWithCredentials(p.AzureCredential, p.TiDBCredential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: p}}))
+	client := must(endpoint.NewClientWithCredentials(p.AzureCredential, p.TiDBCredential, &endpoint.ClientOptions{Transport: p}))
 	wanted := func(context.Context) ([]endpoint.Spec, error) {
 		specs := []endpoint.Spec{p.spec("planned", owner)} // an empty list would need an exact limit
 		p.locked(func() {

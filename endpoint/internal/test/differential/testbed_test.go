@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
 	"github.com/icholy/digest"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -284,7 +283,7 @@ func (w *testbed) process() *endpoint.Client {
 		key = w.reader
 	}
 	credential := must(tidbcloud.NewCredential(key.Public, string(key.Private)))
-	return must(endpoint.NewClientWithCredentials(w.AzureCredential, credential, &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: w}, FailFast: w.failFast}))
+	return must(endpoint.NewClientWithCredentials(w.AzureCredential, credential, &endpoint.ClientOptions{Transport: w, FailFast: w.failFast}))
 }
 
 // Do carries a request of the program to the clouds. A crash comes after a change is made, before its response.

@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
-
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/endpointtest"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
@@ -51,7 +49,7 @@ func add(cases *testsize.Cases, name string, options simulator.Options, test fun
 }
 
 func (o *organization) newClient() *endpoint.Client {
-	options := &endpoint.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: o}}
+	options := &endpoint.ClientOptions{Transport: o}
 	client, err := endpoint.NewClientWithCredentials(o.AzureCredential, o.TiDBCredential, options)
 	fixture.Check(o.t, err)
 	return client

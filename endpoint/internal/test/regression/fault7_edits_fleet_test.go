@@ -396,7 +396,7 @@ func TestMoveSurvivesALostStep(t *testing.T) {
 			second, _ := w.another(simulator.Cluster{})
 			fleet.Remove(w.Spec.EndpointID)
 			check(t, fleet.Set(second))
-			for i := 0; i < 1000; i++ {
+			for i := range 1000 {
 				saved, err := json.Marshal(fleet)
 				check(t, err)
 				if i == lost {

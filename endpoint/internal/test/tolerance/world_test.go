@@ -36,7 +36,7 @@ func newLoneWorld(t *testing.T, d difference, state simulator.EndpointState) *wo
 	key := sim.AddAPIKey(simulator.RoleOrganizationOwner)
 	credential, err := tidbcloud.NewCredential(key.Public, string(key.Private))
 	check(t, err)
-	c.direct, err = tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: sim}})
+	c.direct, err = tidbcloud.NewClient(credential, &tidbcloud.ClientOptions{Transport: sim})
 	check(t, err)
 	return &world{Clouds: clouds, difference: d, t: t, cloud: c}
 }

@@ -21,7 +21,7 @@ var Locks = &arm.Provider{
 }
 
 var _ = Locks.Add(&arm.Type{
-	Path: "locks", Traits: arm.Traits{Unlocked: true},
+	Path: "locks", Unlocked: true,
 	One: map[string]arm.Handler{"PUT": putLock, "GET": getLock, "DELETE": deleteLock},
 	All: arm.GetOnly(listLocks),
 })

@@ -12,7 +12,7 @@ import (
 var Tags = &arm.Provider{Namespace: "Microsoft.Resources", Extends: true}
 
 var _ = Tags.Add(&arm.Type{
-	Path: "tags/default", Traits: arm.Traits{ShownAs: "Microsoft.Resources/tags", OfTracked: true},
+	Path: "tags/default", ShownAs: "Microsoft.Resources/tags", OfTracked: true,
 	All: map[string]arm.Handler{"GET": getTags, "PUT": putTags, "PATCH": putTags, "DELETE": deleteTags},
 })
 

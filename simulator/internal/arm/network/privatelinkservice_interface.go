@@ -14,10 +14,8 @@ func (pls *PrivateLinkService) newInterface(c *arm.Call) *networkInterface {
 	name := pls.nicID[strings.LastIndexByte(pls.nicID, '/')+1:]
 	guid := name[strings.LastIndexByte(name, '.')+1:]
 	return &networkInterface{
-		Meta: arm.Meta{
-			Type: networkInterfaces.Type, ID: pls.nicID, Key: kernel.Lower(pls.nicID), Name: name, Location: pls.Location, Group: pls.Group,
-			Etag: `W/"` + guid + `"`, GUID: guid, ProvisioningState: "Succeeded", Kind: "Regular", Created: c.Now,
-		},
+		Type: networkInterfaces.Type, ID: pls.nicID, Key: kernel.Lower(pls.nicID), Name: name, Location: pls.Location, Group: pls.Group,
+		Etag: `W/"` + guid + `"`, GUID: guid, ProvisioningState: "Succeeded", Kind: "Regular", Created: c.Now,
 		service:  pls,
 		settings: nicSettings{accelerationSent: true}, // recorded
 	}
