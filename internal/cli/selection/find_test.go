@@ -87,7 +87,7 @@ func TestFindOrNew(t *testing.T) {
 		},
 		"no subnet in the default resource group": {
 			situation{defaults: inGroupA},
-			fails("add --resource-group a"),
+			fails("/resourceGroups/a/providers/Microsoft.Network/privateEndpoints/pe; to create it, use --subnet"),
 		},
 		"no subnet for a resource ID": {
 			situation{argument: "ID_A"},
