@@ -50,7 +50,8 @@ type PruneResult struct {
 // Prune deletes nothing if the list is incomplete, or if the unwanted endpoints exceed [PruneOptions].MaxDeletions,
 // which gives [ErrInvalidArgument]. It starts no batch in these cases:
 //
-//   - wanted has failed, or has returned a spec without a valid ID, which gives ErrInvalidArgument.
+//   - wanted has failed. The error then wraps its error.
+//   - wanted has returned a spec without a valid ID, which gives ErrInvalidArgument.
 //   - The deadline is less than ConfirmAfter away, or less than twice that before the wait, which gives [ErrInterrupted].
 //   - A deletion has failed halfway. It can leave a registration, which has no owner, so the next Prune misses it.
 //     To delete that registration, run [Client.Audit]. If you still do not want the endpoint, you can also pass the
