@@ -327,6 +327,7 @@ func TestRetryKeepsSettingsThatAnEarlierAttemptLacks(t *testing.T) {
 	b.click("Delete and re-create")
 	b.settleUntil(w, isUnfinished)
 	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+	b.until(`/Rejected\s+TiDB Cloud\s+not accepted yet/.test(document.querySelector('.panel').innerText)`) // Retry acts on what the panel shows
 
 	release := b.hold(secondSnapshot)
 	b.click("Retry")
