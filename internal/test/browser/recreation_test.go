@@ -335,7 +335,7 @@ func TestRetryKeepsSettingsThatAnEarlierAttemptLacks(t *testing.T) {
 	w.setOwner("new/team") // the kept settings would undo this change
 	w.settle()
 	release()
-	b.until(`document.querySelector('.panel .cause').innerText.startsWith('Another endpoint now has its name.')`)
+	b.until(isNameTaken)
 
 	w.deletes("pe")
 	w.settle()
