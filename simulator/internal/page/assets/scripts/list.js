@@ -16,10 +16,9 @@ const refilter = (at, filter) => link(at.panel, at.parts, { ...at, ...filter });
  * @param {{at: Address, label: string, choices: [string, string, number | '', unknown?][], fresh?: unknown, more?: unknown}} props
  */
 export function Bar({ at, label, choices, fresh, more }) {
-  const { text } = read(location.hash); // typing changes the URL at once, but at only after an event
   return html`<div class="bar"><nav class="counts" aria-label="Show">${choices.map(([only, name, n, mark]) => html`<a key=${only} href=${refilter(at, { only })}
       aria-label=${`${name} ${n}`.trim()} aria-current=${at.only === only ? 'true' : undefined}>${mark}<span class=${mark ? 'word' : ''}>${name}</span>${n !== '' && html` <b class=${n === 0 ? 'soft' : ''} style=${{ minWidth: `${String(choices[0][2]).length}ch` }}>${n}</b>`}</a>`)}</nav>${fresh}
-    <label class="filter push"><span class="hidden">${label}</span><input id="filter" type="search" placeholder="Filter" value=${text}
+    <label class="filter push"><span class="hidden">${label}</span><input id="filter" type="search" placeholder="Filter" value=${at.text}
       onInput=${(/** @type {{target: HTMLInputElement}} */ e) => go(refilter(at, { text: e.target.value }), true)}/><kbd aria-hidden="true">/</kbd></label>${more}</div>`;
 }
 

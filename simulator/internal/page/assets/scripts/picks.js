@@ -1,7 +1,7 @@
 // The selected endpoints.
 import { useLayoutEffect } from '../preact-htm.js';
 import { phone } from './components.js';
-import { go, link, read, within } from './routing.js';
+import { go, link, onNavigation, read, within } from './routing.js';
 import { changed, say, store } from './store.js';
 import { endpoints, find, isBroken, isSameAcceptance, namesOf, shownBy } from './rows.js';
 
@@ -30,10 +30,9 @@ function carriesSelection(from, to) {
 
 /** followHistory gives each history entry its own selection. deselectChanged removes the restored rows that are outdated. */
 export function followHistory() {
-  addEventListener('popstate', () => { if (history.state?.rows) selectRows(history.state.rows); }); // two entries can have the same URL
-  addEventListener('hashchange', ({ oldURL, newURL }) => {
-    if (history.state?.rows) return;
-    if (store.picked.size && carriesSelection(read(new URL(oldURL).hash), read(new URL(newURL).hash))) selectRows([...store.picked.values()]);
+  onNavigation((from, to) => {
+    if (history.state?.rows) selectRows(history.state.rows);
+    else if (store.picked.size && carriesSelection(from, to)) selectRows([...store.picked.values()]);
     else store.picked = new Map(); // the entry stays without a selection, so that its panel can choose one
   });
 }
