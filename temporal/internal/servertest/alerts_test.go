@@ -22,7 +22,7 @@ import (
 // resolving starts a worker with a custom Resolve and returns a function that stops it.
 func (w *world) resolving(connection client.Client, resolve temporal.Resolve) (stop func()) {
 	w.t.Helper()
-	work := worker.New(connection, queue, worker.Options{WorkerStopTimeout: 10 * time.Second})
+	work := newWorker(connection, queue, worker.Options{})
 	temporal.Register(work, resolve)
 	w.must(work.Start())
 	stop = sync.OnceFunc(work.Stop)

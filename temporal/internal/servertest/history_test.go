@@ -36,7 +36,7 @@ func (w *world) hereOn(queue string, deployment worker.DeploymentOptions) (stop 
 		w.t.Fatal(err)
 	}
 	w.t.Cleanup(connection.Close)
-	work := worker.New(connection, queue, worker.Options{WorkerStopTimeout: 10 * time.Second, DeploymentOptions: deployment})
+	work := newWorker(connection, queue, worker.Options{DeploymentOptions: deployment})
 	temporal.Register(work, func(context.Context, string) (*endpoint.Client, error) {
 		if w.sealed.Load() {
 			return nil, errors.New("the vault is sealed")

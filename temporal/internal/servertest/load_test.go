@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	enumspb "go.temporal.io/api/enums/v1"
+
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
@@ -49,6 +51,30 @@ func TestLargeCallsWaitForAWorker(t *testing.T) {
 	w.counts(ctx, len(specs))
 	w.terminate(ctx, key)
 	w.counts(ctx, len(specs))
+}
+
+// The example's worker accepts all parts of a Set while no step can apply them, which is the slowest case to validate.
+// make full runs this test with the largest fleet.
+func TestExampleWorkerAcceptsAFleet(t *testing.T) {
+	t.Parallel()
+	const unresolved = "other" // the worker has no API key for it, so its steps fail
+	w := newWorld(t, quick())
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
+	defer cancel()
+	endpoints, clusters := size(t)
+	w.work()
+	w.must(w.fleets.Set(ctx, unresolved, w.specs(clusters, endpoints)...))
+	if status, err := w.fleets.Status(ctx, unresolved); err != nil || status.Pending != endpoints {
+		t.Errorf("got %d pending changes and the error %v, want %d", status.Pending, err, endpoints)
+	}
+	// The client's retries can hide a failed workflow task.
+	for history := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(unresolved), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT); history.HasNext(); {
+		event, err := history.Next()
+		w.must(err)
+		if failed := event.GetWorkflowTaskFailedEventAttributes(); failed.GetCause() == enumspb.WORKFLOW_TASK_FAILED_CAUSE_WORKFLOW_WORKER_UNHANDLED_FAILURE {
+			t.Fatalf("a workflow task failed: %s", failed.GetFailure().GetMessage())
+		}
+	}
 }
 
 // counts checks how many members the fleet has.

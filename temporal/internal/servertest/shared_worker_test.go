@@ -18,14 +18,18 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
+// newWorker returns a worker in the test's process, with the timeouts that temporal.Register asks for. It stops sooner.
+func newWorker(connection client.Client, queue string, options worker.Options) worker.Worker {
+	options.WorkerStopTimeout, options.DeadlockDetectionTimeout = 10*time.Second, time.Minute
+	return worker.New(connection, queue, options)
+}
+
 // sharedWorker starts a worker that has a user's interceptor, workflow and activity.
 func (w *world) sharedWorker(connection client.Client) (stop func()) {
 	w.t.Helper()
 	clouds, err := endpointtest.New(&endpointtest.Options{World: w.sim})
 	w.must(err)
-	work := worker.New(connection, queue, worker.Options{
-		WorkerStopTimeout: 10 * time.Second, DeadlockDetectionTimeout: time.Minute, Interceptors: []interceptor.WorkerInterceptor{new(userInterceptor)},
-	})
+	work := newWorker(connection, queue, worker.Options{Interceptors: []interceptor.WorkerInterceptor{new(userInterceptor)}})
 	work.RegisterWorkflow(userWorkflow)
 	work.RegisterActivity(step)
 	temporal.Register(work, func(context.Context, string) (*endpoint.Client, error) { return clouds.Client, nil })
