@@ -18,7 +18,7 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
-// newWorker returns a worker in the test's process, with the timeouts that temporal.Register asks for. It stops sooner.
+// newWorker returns a worker with the DeadlockDetectionTimeout that temporal.Register asks for, and a short stop timeout.
 func newWorker(connection client.Client, queue string, options worker.Options) worker.Worker {
 	options.WorkerStopTimeout, options.DeadlockDetectionTimeout = 10*time.Second, time.Minute
 	return worker.New(connection, queue, options)
