@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	enumspb "go.temporal.io/api/enums/v1"
 	"go.temporal.io/api/workflowservice/v1"
 	"go.temporal.io/sdk/converter"
 	"google.golang.org/protobuf/proto"
@@ -147,12 +146,7 @@ func (w *world) noCredential(ctx context.Context) {
 			}
 		}
 	}
-	iterator := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
-	for iterator.HasNext() {
-		event, err := iterator.Next()
-		if err != nil {
-			w.t.Fatal(err)
-		}
+	for _, event := range w.events(ctx, key, "") {
 		text, err := proto.Marshal(event)
 		if err != nil {
 			w.t.Fatal(err)

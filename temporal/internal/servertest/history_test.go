@@ -99,15 +99,22 @@ func (w *world) length(ctx context.Context) (run string, events, bytes int64) {
 	return info.GetExecution().GetRunId(), info.GetHistoryLength(), info.GetHistorySizeBytes()
 }
 
+// events returns the history of a fleet's run. An empty run ID means the latest run.
+func (w *world) events(ctx context.Context, key, run string) (all []*historypb.HistoryEvent) {
+	w.t.Helper()
+	iterator := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), run, false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
+	for iterator.HasNext() {
+		event, err := iterator.Next()
+		w.must(err)
+		all = append(all, event)
+	}
+	return all
+}
+
 // largest returns the size of the open run's largest event of an activity.
 func (w *world) largest(ctx context.Context) (most int) {
 	w.t.Helper()
-	iterator := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
-	for iterator.HasNext() {
-		event, err := iterator.Next()
-		if err != nil {
-			w.t.Fatal(err)
-		}
+	for _, event := range w.events(ctx, key, "") {
 		if event.GetActivityTaskScheduledEventAttributes() != nil || event.GetActivityTaskCompletedEventAttributes() != nil {
 			most = max(most, proto.Size(event))
 		}
@@ -146,15 +153,7 @@ func TestHistory(t *testing.T) {
 	}
 	w.until(ctx, ready(3))
 	w.check(3)
-	history := &historypb.History{}
-	iterator := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
-	for iterator.HasNext() {
-		event, err := iterator.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
-		history.Events = append(history.Events, event)
-	}
+	history := &historypb.History{Events: w.events(ctx, key, "")}
 	replayer := worker.NewWorkflowReplayer()
 	replayer.RegisterWorkflowWithOptions(temporal.Workflow, workflow.RegisterOptions{Name: temporal.WorkflowName})
 	if err := replayer.ReplayWorkflowHistory(quiet{}, history); err != nil {

@@ -68,9 +68,7 @@ func TestExampleWorkerAcceptsAFleet(t *testing.T) {
 		t.Errorf("got %d pending changes and the error %v, want %d", status.Pending, err, endpoints)
 	}
 	// The client's retries can hide a failed workflow task.
-	for history := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(unresolved), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT); history.HasNext(); {
-		event, err := history.Next()
-		w.must(err)
+	for _, event := range w.events(ctx, unresolved, "") {
 		if failed := event.GetWorkflowTaskFailedEventAttributes(); failed.GetCause() == enumspb.WORKFLOW_TASK_FAILED_CAUSE_WORKFLOW_WORKER_UNHANDLED_FAILURE {
 			t.Fatalf("a workflow task failed: %s", failed.GetFailure().GetMessage())
 		}

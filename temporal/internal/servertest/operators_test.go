@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	enumspb "go.temporal.io/api/enums/v1"
 	"go.temporal.io/api/serviceerror"
 	"go.temporal.io/sdk/converter"
 	"go.temporal.io/sdk/worker"
@@ -216,13 +215,8 @@ func TestFirstDeployment(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.until(ctx, ready(1))
-	iterator := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
 	updates, steps := 0, 0
-	for iterator.HasNext() {
-		event, err := iterator.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, event := range w.events(ctx, key, "") {
 		if request := event.GetWorkflowExecutionUpdateAcceptedEventAttributes().GetAcceptedRequest(); request != nil {
 			var wanted []endpoint.Spec
 			err := converter.GetDefaultDataConverter().FromPayload(request.GetInput().GetArgs().GetPayloads()[0], &wanted)

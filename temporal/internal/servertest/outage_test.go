@@ -70,11 +70,7 @@ func TestUpdatesByHand(t *testing.T) {
 	w.until(ctx, func(s temporal.Status) bool { return s.Paused })
 
 	events := map[enumspb.EventType]int{}
-	for history := w.temporal.GetWorkflowHistory(ctx, id, "", false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT); history.HasNext(); {
-		event, err := history.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, event := range w.events(ctx, key, "") {
 		events[event.GetEventType()]++
 	}
 	if canceled := events[enumspb.EVENT_TYPE_TIMER_CANCELED]; canceled == 0 || events[enumspb.EVENT_TYPE_TIMER_STARTED] != canceled+events[enumspb.EVENT_TYPE_TIMER_FIRED] {

@@ -3,8 +3,6 @@ package servertest
 import (
 	"context"
 
-	enumspb "go.temporal.io/api/enums/v1"
-
 	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
@@ -49,10 +47,7 @@ func (w *world) checkRequests(ctx context.Context, connected temporal.Status) {
 func (w *world) attempts(ctx context.Context) (n int) {
 	w.t.Helper()
 	for run, _, _ := w.length(ctx); run != ""; {
-		events := w.temporal.GetWorkflowHistory(ctx, temporal.WorkflowID(key), run, false, enumspb.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT)
-		for events.HasNext() {
-			event, err := events.Next()
-			w.must(err)
+		for _, event := range w.events(ctx, key, run) {
 			if started := event.GetWorkflowExecutionStartedEventAttributes(); started != nil {
 				run = started.GetContinuedExecutionRunId()
 			}
