@@ -16,7 +16,7 @@ runs:
         go-version: ${{ inputs.version }}
         check-latest: true
         cache: false
-    - uses: actions/cache@v5
+    - uses: actions/cache@v6
       with:
         path: |
           ~/go/pkg/mod
