@@ -72,7 +72,7 @@ func TestGoPoolIdle(t *testing.T) {
 
 // pool is a program that makes a pool of connections from a connection string. For each
 // line that it reads it prints one: on "query" a result or an error. On "wait" idleLimit
-// passes for it.
+// passes for it. Until "hurry", it must not give up on a connection because the machine is slow.
 type pool struct {
 	format  endpoint.Format
 	program func(t *testing.T, text string) *exec.Cmd
@@ -121,13 +121,13 @@ func TestPoolsIdle(t *testing.T) {
 				open.Add(1)
 				return closing{conn, sync.OnceFunc(open.Done)}, nil
 			})
-			ca := writeCA(t, "ca.pem", w.sim.Authority())
+			ca := writeCA(t, "ca140001.pem", w.sim.Authority()) // withPort must keep this name
 			text, err := w.endpoint.ConnectionString(p.format, connectionOptions(t, p.format, ca))
 			if err != nil {
 				t.Fatal(err)
 			}
 			_, port, _ := net.SplitHostPort(listener.Addr().String())
-			ask := converse(t, p.program(t, strings.NewReplacer(w.host, "localhost", "4000", port).Replace(text)))
+			ask := converse(t, p.program(t, withPort(strings.ReplaceAll(text, w.host, "localhost"), port)))
 			if got := ask("query"); got != "42" {
 				t.Fatalf("the first query: %s", got)
 			}
@@ -152,6 +152,7 @@ func TestPoolsIdle(t *testing.T) {
 			if err := w.disconnect(); err != nil {
 				t.Fatal(err)
 			}
+			ask("hurry")
 			if got := ask("query"); got == "42" {
 				t.Error("a query succeeds without an endpoint")
 			}
@@ -173,7 +174,7 @@ func (c closing) Close() error {
 	return c.Conn.Close()
 }
 
-// patience is how long a program may take that does not hang.
+// patience is how long a program that does not hang may take for one answer.
 const patience = 3 * time.Minute
 
 // converse starts a program and returns a function that sends it a line and returns the
@@ -205,6 +206,7 @@ func converse(t *testing.T, program *exec.Cmd) (ask func(string) string) {
 	lines := bufio.NewScanner(out)
 	return func(line string) string {
 		t.Helper()
+		hanging.Reset(patience)
 		if _, err := fmt.Fprintln(in, line); err != nil || !lines.Scan() {
 			t.Fatalf("%s: the program has ended: %v", line, err)
 		}
@@ -225,7 +227,7 @@ func shellSession(t *testing.T, text string) *exec.Cmd {
 	return exec.Command("bash", "-c", `
 trap "" PIPE
 begin() {
-	coproc client { `+text+` --protocol=tcp --batch --skip-column-names --unbuffered 2>&1; }
+	coproc client { `+text+` --protocol=tcp --connect-timeout=180 --batch --skip-column-names --unbuffered 2>&1; }
 	exec 3<&"${client[0]}" 4>&"${client[1]}"
 }
 begin

@@ -1,5 +1,6 @@
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.sql.Connection;
@@ -15,18 +16,25 @@ class Queries {
     /** The arguments are a JDBC URL and "pool", or anything else for a connection per query. */
     public static void main(String[] args) throws Exception {
         Source source = () -> DriverManager.getConnection(args[0]);
+        Source hurried = source;
         if (args[1].equals("pool")) {
             var config = new HikariConfig();
             config.setJdbcUrl(args[0]);
             // A larger pool fills in the background, where a cut would meet a handshake.
             config.setMaximumPoolSize(1);
-            config.setConnectionTimeout(10_000);
+            config.setConnectionTimeout(180_000);
             config.setValidationTimeout(1_000);
-            source = new HikariDataSource(config)::getConnection;
+            var pool = new HikariDataSource(config);
+            source = pool::getConnection;
+            // The pool retries until its timeout, even if the endpoint is gone.
+            hurried = () -> ((HikariPool) pool.getHikariPoolMXBean()).getConnection(10_000);
         }
         var lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = lines.readLine()) != null;) {
             String answer = "";
+            if (line.equals("hurry")) {
+                source = hurried;
+            }
             if (line.equals("query")) {
                 try (var connection = source.open(); var rows = connection.createStatement().executeQuery("SELECT 6 * 7")) {
                     rows.next();
