@@ -10,7 +10,6 @@ import (
 	"go.temporal.io/api/serviceerror"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
-	"github.com/tidb-azure/tidbprivatelink/temporal"
 )
 
 // The errors of the SDK do not wrap the context's error, unlike those of its test environment.
@@ -19,12 +18,7 @@ func TestCallsReportTheEndOfTheirContext(t *testing.T) {
 	w := newWorld(t, quick())
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	for { // until the workflow has started, which a busy server may not manage during the first call
-		w.explains(ctx, "no worker is polling", func(ctx context.Context) error { return w.fleets.Set(ctx, key) })
-		if _, err := w.temporal.DescribeWorkflow(ctx, temporal.WorkflowID(key), ""); err == nil {
-			break
-		}
-	}
+	w.leaveWaiting(ctx, "no worker is polling")
 	w.interruptCalls(ctx, "without a worker")
 	w.server.stop()
 	w.interruptCalls(ctx, "without a server")

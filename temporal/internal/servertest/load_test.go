@@ -41,7 +41,7 @@ func TestLargeCallsWaitForAWorker(t *testing.T) {
 	w.sealed.Store(true)
 	specs := w.specs(1, 2100)
 	for range 6 {
-		w.explains(ctx, "no worker is polling", func(ctx context.Context) error { return w.fleets.Set(ctx, key, specs...) })
+		w.leaveWaiting(ctx, "no worker is polling", specs...)
 	}
 	w.here()
 	if status := w.until(ctx, func(s temporal.Status) bool { return s.Pending > 0 || s.Ended != "" }); status.Ended != "" {

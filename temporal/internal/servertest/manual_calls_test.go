@@ -130,7 +130,7 @@ func TestRestartThatTimesOutStillCancelsTheRemoval(t *testing.T) {
 	stop()
 	w.sealed.Store(false)
 
-	w.explains(ctx, "waiting for a worker", func(ctx context.Context) error { return w.fleets.Set(ctx, key, spec) })
+	w.leaveWaiting(ctx, "waiting for a worker", spec)
 	w.server.stop()
 	w.server = startServer(t, w.file, w.server.address)
 	w.here()

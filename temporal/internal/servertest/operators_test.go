@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	enumspb "go.temporal.io/api/enums/v1"
 	"go.temporal.io/api/serviceerror"
 	"go.temporal.io/sdk/converter"
 	"go.temporal.io/sdk/worker"
@@ -57,6 +58,19 @@ func (w *world) explains(ctx context.Context, want string, call func(context.Con
 		case err == nil || ctx.Err() != nil:
 			w.t.Fatalf("error %v does not say %q", err, want)
 		case strings.Contains(err.Error(), want):
+			return
+		}
+	}
+}
+
+// leaveWaiting repeats a Set that no worker serves until the workflow is running. On a busy machine, a Set
+// can time out before it starts the workflow, and its error then contains the same cause.
+func (w *world) leaveWaiting(ctx context.Context, cause string, specs ...endpoint.Spec) {
+	w.t.Helper()
+	for {
+		w.explains(ctx, cause, func(ctx context.Context) error { return w.fleets.Set(ctx, key, specs...) })
+		run, err := w.temporal.DescribeWorkflow(ctx, temporal.WorkflowID(key), "")
+		if err == nil && run.Status == enumspb.WORKFLOW_EXECUTION_STATUS_RUNNING {
 			return
 		}
 	}
