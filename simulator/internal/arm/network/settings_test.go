@@ -23,6 +23,10 @@ func TestEndpointSettings(t *testing.T) {
 		}}
 	}
 	absent := armtest.Step{Do: "GET privateEndpoints/e", Status: 404}
+	showsSKU := func(version string) armtest.Step {
+		return armtest.Step{Do: "GET privateEndpoints/e?" + version, Status: 200, Has: `"billingSku":"Fixed"`}
+	}
+	hidesSKU := armtest.Step{Do: "GET privateEndpoints/e?2025-05-01", Status: 200, Lacks: "billingSku"}
 	olderVersion := putEndpoint(``, 200, "")
 	olderVersion.Do += "?2024-05-01"
 	armtest.RunAll(t, func(*testing.T) *armtest.World { return newWorld() }, map[string][]armtest.Step{
@@ -31,6 +35,7 @@ func TestEndpointSettings(t *testing.T) {
 		"other letter case":    withService(putEndpoint(`"billingSku":"fixed","ipVersionType":"ipv4",`, 201, ""), hasSKU("Fixed")),
 		"SKU is changed":       withService(putEndpoint(``, 201, ""), putEndpoint(fixed, 200, ""), hasSKU("Fixed"), putEndpoint(payAsYouGo, 200, ""), hasSKU("PayAsYouGo")),
 		"omitted SKU is kept":  withService(putEndpoint(fixed, 201, ""), putEndpoint(``, 200, ""), olderVersion, hasSKU("Fixed")),
+		"API versions":         withService(putEndpoint(fixed, 201, ""), hidesSKU, showsSKU("2025-07-01"), showsSKU("2025-09-01")),
 		"unknown SKU":          withService(putEndpoint(`"billingSku":"Free",`, 400, "InvalidRequestFormat"), absent),
 		"unknown IP version":   withService(putEndpoint(`"ipVersionType":"IPv5",`, 400, "InvalidRequestFormat"), absent),
 		"IPv6":                 withService(putEndpoint(`"ipVersionType":"IPv6",`, 501, "NotSimulated"), absent),
