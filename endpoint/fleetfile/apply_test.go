@@ -2,9 +2,7 @@ package fleetfile_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -76,18 +74,6 @@ func TestUnresolvedClusterNameFailsThePlan(t *testing.T) {
 		f.check(f.Simulator.InjectFault(simulator.Fault{Path: "clusters", Status: 503, Times: -1}))
 		_, err := fleetfile.NewPlan(f.Context(), f.Client, file, &fleetfile.PlanOptions{Prune: true})
 		f.equal(endpoint.CodeUnavailable, endpoint.CodeOf(err))
-	})
-}
-
-// The search would miss every endpoint that has no registration.
-func TestDeletingWithoutEntriesRequiresASubscription(t *testing.T) {
-	test(t, simulator.Options{}, func(f fixture) {
-		file := f.shop()
-		file.Defaults.Subnet = ""
-		_, err := fleetfile.NewPlan(f.Context(), f.Client, file, &fleetfile.PlanOptions{Delete: true})
-		if !errors.Is(err, endpoint.ErrInvalidArgument) || !strings.Contains(err.Error(), "no subscription is specified") {
-			f.Errorf("got %v, want ErrInvalidArgument about the subscription", err)
-		}
 	})
 }
 

@@ -3,7 +3,8 @@
 // get the owner "fleetfile/NAME", so that those it no longer lists can be pruned without a state file.
 //
 // Call [Read], then [NewPlan], then [Plan.Apply]. The package reads no environment variables or profiles,
-// so every entry needs a cluster and a subnet, set either in the entry or in the file's defaults.
+// so every entry needs a cluster and a subnet, set either in the entry or in the file's defaults. The fleet command
+// also requires a resource group. If that command gets a value from a flag, set the value in [File].Defaults.
 //
 // Deletions follow these rules:
 //

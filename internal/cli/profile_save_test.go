@@ -25,7 +25,7 @@ func TestConfigKeepsProfilesAfterAnEmptyOrInvalidDocument(t *testing.T) {
 			if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "production") {
 				t.Errorf("config set exited with code %d and printed %q, but the profile prod is lost: %q, %v", r.code, r.log, text, err)
 			}
-			if r := withProfiles(t, file, "config get cluster"); r.code != exit.Done || !strings.Contains(r.log, "first YAML document") {
+			if r := withProfiles(t, file, "config get cluster"); r.code != exit.Done || !strings.Contains(r.log, "more than one YAML document") {
 				t.Errorf("config get exited with code %d and printed %q, want success and a warning", r.code, r.log)
 			}
 		})

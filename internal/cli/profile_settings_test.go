@@ -111,3 +111,30 @@ func TestConfigReplacesAnAliasWithoutChangingItsAnchor(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+// A profile after a --- line is not read, so another default would select the target.
+func TestSecondDocumentFailsUntilItsLineIsRemoved(t *testing.T) {
+	t.Parallel()
+	const (
+		text  = "staging: {resource-group: test}\n---\ndefault: {resource-group: shop}\nprod: {resource-group: live}\n"
+		cause = "has more than one YAML document"
+	)
+	broken, repaired := writeProfiles(t, text), writeProfiles(t, strings.Replace(text, "---\n", "", 1))
+	for line, want := range map[string]int{
+		"disconnect orders --yes":                   exit.Usage,
+		"disconnect orders --yes --profile staging": exit.Usage,
+		"disconnect orders --yes --profile prod":    exit.Usage,
+		"config list --profile prod":                exit.Usage,
+		"config list":                               exit.Done,
+		"config profiles":                           exit.Done,
+	} {
+		prefix := map[int]string{exit.Usage: "Error: ", exit.Done: "Warning: "}[want]
+		r := withProfiles(t, broken, line)
+		if r.code != want || !strings.HasPrefix(r.log, prefix+"read profiles: "+broken+" "+cause) || strings.Count(r.log, cause) != 1 {
+			t.Errorf("%s: got %+v, want exit code %d and %q once", line, r, want, cause)
+		}
+		if r := withProfiles(t, repaired, line); strings.Contains(r.log, cause) {
+			t.Errorf("%s, after the remedy: %+v", line, r)
+		}
+	}
+}

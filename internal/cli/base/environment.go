@@ -50,9 +50,9 @@ func Variables() []Variable {
 		{EnvPublicKey, "Public key of your TiDB Cloud API key"},
 		{EnvPrivateKey, "Private key of your TiDB Cloud API key. If this variable is not set, you are prompted for the key on a terminal."},
 		{EnvPrivateKeyFile, "Path to a file that contains the private key. Overrides " + EnvPrivateKey + "."},
-		{EnvCluster, "Default value of --cluster"},
-		{EnvNodeGroup, "Default value of --node-group. Applies only to the default cluster."},
-		{EnvSubscription, "Default value of --subscription"},
+		{EnvCluster, "Default value of --cluster, except in fleet"},
+		{EnvNodeGroup, "Default value of --node-group, except in fleet. Applies only to the default cluster."},
+		{EnvSubscription, "Default value of --subscription, except in fleet"},
 		{EnvPassword, `Database password for "connection-string --show-password"`},
 		{EnvTrustStorePassword, `Java trust store password for "connection-string --show-password"`},
 		{EnvTiDBCloud, "Custom URL of the TiDB Cloud Dedicated API"},
@@ -60,7 +60,7 @@ func Variables() []Variable {
 		{EnvAuthority, "Custom URL of Microsoft Entra ID"},
 		{"SSL_CERT_FILE", "Path to a file with additional CA certificates to trust"},
 		{"PRIVATELINKSIM_FOLLOW", "URL of a simulator server whose speed the waits follow, if every cloud points to it. privatelinksim -fast-clients sets it."},
-		{envProfile, "Default value of --profile"},
+		{envProfile, "Default value of --profile, except in fleet"},
 		{EnvNoColor, "Set to any value to disable colored output"},
 	}
 }

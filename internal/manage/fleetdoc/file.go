@@ -14,10 +14,14 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/ownertag"
 )
 
-// Example is a valid fleet file, for help and error messages.
+// Example is a complete fleet file, for help and error messages. Its values are those of the CLI's built-in
+// simulator, so that it runs there unchanged.
 const Example = `name: shop
 updateTags: true
 defaults:
+  cluster: cluster-1
+  subscription: ce878267-642e-47c6-944f-0e6cd467d573
+  resourceGroup: network
   tags: {owner: platform}
 endpoints:
   - endpoint: orders

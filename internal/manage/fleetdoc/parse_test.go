@@ -15,14 +15,18 @@ import (
 
 func TestParseFleet(t *testing.T) {
 	t.Parallel()
-	two := &File{Name: "shop", UpdateTags: new(true), Defaults: Entry{Tags: map[string]string{"owner": "platform"}}, Endpoints: []Entry{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}}}
+	two := &File{
+		Name: "shop", UpdateTags: new(true),
+		Defaults:  Entry{Cluster: "cluster-1", Subscription: "ce878267-642e-47c6-944f-0e6cd467d573", ResourceGroup: "network", Tags: map[string]string{"owner": "platform"}},
+		Endpoints: []Entry{{Endpoint: "orders", Subnet: "orders-vnet/default"}, {Endpoint: "billing", Subnet: "billing-vnet/default", Tags: map[string]string{"team": "billing"}}},
+	}
 	for name, test := range map[string]struct {
 		text string
 		want *File
 		err  string
 	}{
 		"example": {Example, two, ""},
-		"JSON":    {`{"name":"shop","updateTags":true,"defaults":{"tags":{"owner":"platform"}},"endpoints":[{"endpoint":"orders","subnet":"orders-vnet\/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
+		"JSON":    {`{"name":"shop","updateTags":true,"defaults":{"cluster":"cluster-1","subscription":"ce878267-642e-47c6-944f-0e6cd467d573","resourceGroup":"network","tags":{"owner":"platform"}},"endpoints":[{"endpoint":"orders","subnet":"orders-vnet\/default"},{"endpoint":"billing","subnet":"billing-vnet/default","tags":{"team":"billing"}}]}`, two, ""},
 		"IDs as numbers": {
 			"endpoints:\n- {endpoint: 007, cluster: 10770867138685000000123, nodeGroup: 1_000, maxReplacements: 2}\n",
 			&File{Endpoints: []Entry{{Endpoint: "007", Cluster: "10770867138685000000123", NodeGroup: "1_000", MaxReplacements: 2}}}, "",

@@ -110,7 +110,7 @@ func (r *Run) placeOf(spec endpoint.Spec) (s settings) {
 
 // otherCluster reports whether a cluster is known to differ from the cluster that --node-group refers to.
 func (r *Run) otherCluster(id string) bool {
-	cluster := r.sharedCluster()
+	cluster := r.options.sharedCluster(r.file)
 	return cluster != "" && cluster != id
 }
 
