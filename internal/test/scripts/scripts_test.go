@@ -17,7 +17,7 @@ import (
 func TestMain(m *testing.M) { testhome.Run(m) }
 
 // stub stands for a program or a check. It records its call, and fails if the call contains FAIL_ON.
-// It prints GO_TEST_OUTPUT for the root module's full-size tests.
+// It prints GO_TEST_OUTPUT for the root module's full-size tests, and a sample for the race detector.
 const stub = `#!/usr/bin/env bash
 call="${0##*/} $*"
 echo "${call% }" >>"$CHECKOUT/calls"
@@ -25,6 +25,7 @@ case $call in
 modules*) printf '.\ntemporal\n' ;;
 releases*) echo ca53e540 ;;
 *"-C . test -v"*) printf %s "$GO_TEST_OUTPUT" ;;
+"make race"*) echo '    a_test.go:9: matrix TestA ran 6 of 24 cases' ;;
 esac
 [[ -z $FAIL_ON || $call != *"$FAIL_ON"* ]]
 `
