@@ -48,8 +48,8 @@ func TestPruningErrorsHaveCodesAndAdvice(t *testing.T) {
 
 		_, err = fleetfile.NewPlan(f.Context(), f.Client, f.shop("kept"), &fleetfile.PlanOptions{Prune: true, MaxDeletions: new(int)})
 		limit := f.sharedError(err, endpoint.CodeInvalidArgument)
-		f.equal("check that the file is complete, then raise the limit to 1 (PlanOptions.MaxDeletions is 0)", limit.Remedy)
-		f.equal("check that the file is complete, then raise the limit to 1", limit.RemedyIn(nil))
+		f.equal("check that the file is complete and that no other deployment uses the fleet's name, then raise the limit to 1 (PlanOptions.MaxDeletions is 0)", limit.Remedy)
+		f.equal("check that the file is complete and that no other deployment uses the fleet's name, then raise the limit to 1", limit.RemedyIn(nil))
 
 		f.check(f.Simulator.RejectConnection(kept.Endpoint.ID.String(), "by mistake"))
 		result, _ := f.plan(f.shop("kept"), fleetfile.PlanOptions{Prune: true}).Apply(f.Context(), nil)

@@ -83,7 +83,8 @@ func (r *Run) checkWithinFlags() error {
 	}
 	found := "the deletions include endpoints outside " + strings.Join(slices.Compact(flags), " or ") + ", so nothing was changed: "
 	return problem.Invalid(opPlanDeletions, found+listOf(slices.Collect(maps.Values(names))).String(),
-		`a flag only sets a default. To keep these endpoints, list them in the file and use {PlanOptions.Prune}. `+
+		`a flag only sets a default. These endpoints may be in use by another environment with the same fleet name, `+
+			`so give each environment its own name. To keep them in this fleet, list them in the file and use {PlanOptions.Prune}. `+
 			`If nobody needs them, move the flag's value to "defaults" in the file`)
 }
 

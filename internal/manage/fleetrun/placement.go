@@ -42,6 +42,10 @@ func (o Options) checkTeardown(f *fleetdoc.File) error {
 		missing.add("cluster", "{File.Defaults.Cluster}")
 	}
 	if o.sharedGroup(f).SubscriptionID == "" {
+		if s := o.shared(f); s.Subnet != "" && !locate.ShortSubnet(s.Subnet) {
+			_, malformed := s.SubnetID(o.Simulator, s.Subnet) // a valid resource ID would state the subscription
+			return problem.InArgument("subnet", malformed)
+		}
 		missing.add("subscription", "{File.Defaults.Subscription}")
 	}
 	return missing.rejection("the fleet file has no entries, and", `"defaults"`)
