@@ -420,7 +420,7 @@ func TestFormats(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ format, rest, want string }{
 		"newer":         {"privatelinksim/4", "", `format "privatelinksim/4" was written by a later version, and this version reads formats up to "privatelinksim/3": load the file with the version that saved it`},
-		"none":          {"", "", "is not a simulator state format"},
+		"none":          {"", "", "the JSON does not specify a simulator state format"},
 		"another":       {"terraform/4", "", "is not a simulator state format"},
 		"no number":     {"privatelinksim/two", "", "is not a simulator state format"},
 		"zero":          {"privatelinksim/0", "", "is not a simulator state format"},
