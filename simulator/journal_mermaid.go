@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// mermaidLabels name the simulator's own callers as the web UI's timeline does.
+var mermaidLabels = map[string]string{callerPage: "Web UI", callerBackDoor: "a scenario or test"}
+
 // WriteMermaid writes the journal as a Mermaid sequence diagram of the requests that each
 // caller sent to each cloud, and of the changes in it.
 func (j Journal) WriteMermaid(w io.Writer) error {
@@ -24,7 +27,7 @@ func (j Journal) WriteMermaid(w io.Writer) error {
 	if text := j.forgotten(); text != "" {
 		fmt.Fprintf(&b, "    Note over client: %s\n", mermaidText(text))
 	}
-	causes := causes{}
+	causes := causes{labels: mermaidLabels}
 	for _, e := range j {
 		origin, caller := causes.of(e), callers[e.Caller]
 		switch {
@@ -73,7 +76,7 @@ func (j Journal) mermaidCallers(b *strings.Builder) map[string]string {
 			id += strconv.Itoa(n + 1)
 		}
 		ids[e.Caller] = id
-		if name := cmp.Or(e.Caller, unknownCaller); name != id {
+		if name := cmp.Or(mermaidLabels[e.Caller], e.Caller, unknownCaller); name != id {
 			fmt.Fprintf(b, "    participant %s as %s\n", id, mermaidText(name))
 		} else {
 			fmt.Fprintf(b, "    participant %s\n", id)

@@ -340,7 +340,7 @@ func TestEntriesKnowCallerAndCause(t *testing.T) {
 	testhar.Check(t, archive.String())
 	for text, wants := range map[string][]string{
 		journal.String(): {"-> 201, by Terraform\n", "Updating -> Succeeded\n", " RejectConnection {", ", by page\n", "Rejected -> Disconnected, caused by DisconnectConnection by back door\n"},
-		diagram.String(): {"participant client as Terraform\n", "participant client2 as page\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, caused by DisconnectConnection by back door\n"},
+		diagram.String(): {"participant client as Terraform\n", "participant client2 as Web UI\n", "client2->>simulator: RejectConnection\n", "Rejected to Disconnected, caused by DisconnectConnection by a scenario or test\n"},
 		archive.String(): {", by Terraform\""},
 	} {
 		for _, want := range wants {

@@ -186,3 +186,22 @@ func TestFailedOperationDoesNotBlameItsResponse(t *testing.T) {
 	b.review("failed-operation")
 	b.quiet()
 }
+
+func TestExportDescribesItsContents(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.create("orders", w.cluster.ServiceID)
+	w.settle()
+	w.command("RejectConnection", "endpointId", w.endpointID("orders"))
+	b := open(t, w.page(""))
+	for filter, want := range map[string]string{
+		"nothing":         "The timeline shows no entries to export.",
+		"rejected+orders": "An export contains the 1 entry that the timeline shows. A HAR file has only requests, so it would be empty.",
+		"created+orders":  "An export contains the 1 entry that the timeline shows.",
+	} {
+		b.load(w.page("#/timeline/export?text=" + filter))
+		b.until(`document.querySelector('section:has(a[download]) .cause')?.innerText === ` + quoted(want))
+		b.review("export-" + filter)
+	}
+	b.quiet()
+}

@@ -25,13 +25,20 @@ async function copyDiagram(path) {
   else say(`Copied the diagram, but it exceeds Mermaid’s default limit of ${mermaidLimit.toLocaleString('en')} characters. Filter the timeline to shorten it.`, 'bad');
 }
 
+/** contentsOf describes what an export contains. @param {number} entries @param {number} requests among the entries */
+function contentsOf(entries, requests) {
+  if (!entries) return 'The timeline shows no entries to export.';
+  const all = `An export contains the ${many(entries, 'entry', 'entries')} that the timeline shows.`;
+  if (!requests) return `${all} A HAR file has only requests, so it would be empty.`;
+  return requests < entries ? `${all} A HAR file has only the ${many(requests, 'request')} among them.` : all;
+}
+
 /** @param {{at: import('./routing.js').Address}} props */
 export function Export({ at }) {
   const shown = shownDeeds(at), entries = rangesOf(shown.flatMap((d) => [d.number, ...d.effects.filter((f) => !f.minor).map((f) => f.number)]));
   const requests = shown.filter((d) => d.action).length;
   const path = (/** @type {string} */ format) => `journal?format=${format}&entries=${entries}`;
-  return html`<section><h3>Export</h3><p class="cause">An export contains the ${many(shown.length, 'entry', 'entries')} that the timeline shows.
-    ${requests < shown.length && ` A HAR file has only the ${many(requests, 'request')} among them.`}</p><div class="group-buttons">
+  return html`<section><h3>Export</h3><p class="cause">${contentsOf(shown.length, requests)}</p><div class="group-buttons">
     <a class="button small" href=${'/_sim/' + path('har')} download="privatelinksim.har">HAR file</a>
     <a class="button small" href=${'/_sim/' + path('text')} download="privatelinksim.txt">Text</a>
     <${Do} repeatable kind="small" does=${() => copyDiagram(path('mermaid'))}>Copy Mermaid diagram<//></div></section>`;
