@@ -185,3 +185,22 @@ func TestWizardFitsALongNameAndReportsItsDeletion(t *testing.T) {
 	b.review("wizard-deleted")
 	b.quiet()
 }
+
+func TestWizardNoteIsNotSqueezed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.create("pe", w.cluster.ServiceID)
+	w.settle()
+	w.command("RejectConnection", "endpointId", w.endpointID("pe"))
+	b := open(t, w.page("#/new/"+w.cluster.NodeGroupID+"/pe"))
+	b.sees("Delete and re-create")
+	for _, width := range []int64{400, 1100, 1280} {
+		b.looks(width, 800, "light")
+		b.until(fmt.Sprint(`innerWidth === `, width))
+		b.shoot(fmt.Sprint("wizard-note-", width))
+		var got int
+		if b.eval(`document.querySelector('.steps .do > span').offsetWidth`, &got); got < 200 {
+			t.Errorf("at %d pixels, the note is %d pixels wide, want at least 200", width, got)
+		}
+	}
+}
