@@ -332,16 +332,12 @@ func TestRetryKeepsSettingsThatAnEarlierAttemptLacks(t *testing.T) {
 	release := b.hold(secondSnapshot)
 	b.click("Retry")
 	b.until(`window.held.length`)
-	w.setOwner("new/team") // the kept settings would undo this change
+	w.mergeTags(`{"cost":"shared"}`) // the kept settings would undo this change
 	w.settle()
 	release()
-	b.until(isNameTaken)
-
-	w.deletes("pe")
-	w.settle()
-	b.click("Retry")
 	b.settleUntil(w, isReady)
 	wantSettings()
+	w.wantTags(map[string]string{"team": "orders", "cost": "shared"})
 	b.quiet()
 }
 

@@ -1,8 +1,9 @@
 // The steps of a job, which deletes, re-creates, repairs or accepts one endpoint.
 import { registrations } from './actions.js';
-import { azurePath, call, command, look, lookAll, Refusal, send } from './api.js';
+import { azurePath, call, look, Refusal, send } from './api.js';
+import { creationTimeOf, definitionOf, nameTaken, ownDefinition, recognizeEndpoint } from './definitions.js';
 import { store } from './store.js';
-import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, nameOf, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
+import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
 
 /**
  * @typedef {import('./rows.js').Row} Row
@@ -78,12 +79,12 @@ const zoneGroupSteps = (definition) => definition.zoneGroups.flatMap(() => ['Cre
 
 /**
  * renewDefinition reads the settings of an endpoint that is about to be deleted, because they can
- * change while a job waits. The endpoint of an earlier attempt can be incomplete, so it is only compared.
+ * change while a job waits.
  * @param {Job} job
  */
 async function renewDefinition(job) {
-  if (await creationTimeOf(job) !== job.original.created) return checkDefinition(job);
-  job.definition = await definitionOf(job.id);
+  const isOriginal = await creationTimeOf(job) === job.original.created;
+  job.definition = isOriginal ? await definitionOf(job.id) : await ownDefinition(job);
   const steps = job.steps.filter((step) => !step.endsWith('ZoneGroup'));
   steps.splice(steps.indexOf('WaitForCreation') + 1, 0, ...zoneGroupSteps(job.definition));
   Object.assign(job, { steps, planned: (job.planned || 0) + steps.length - job.steps.length });
@@ -102,7 +103,7 @@ async function canBeKept(job, current, r) {
     job.seen = job.original; // a restart may have restored a moment at which it still worked
     return false;
   }
-  await checkDefinition(job);
+  job.definition = await ownDefinition(job);
   const badlyRegistered = r.flawed && r.here && r.here.state !== 'DISCOVERED'; // as in the scenario of a restarted server
   return current.provisioningState !== 'Deleting' && mayWork(current.connectionStatus) && !badlyRegistered;
 }
@@ -117,19 +118,6 @@ function mustWaitForAddress(job, now) {
   const vacancy = hasStaticAddress(job.definition?.body) ? undefined : vacancyIn(job.subnetId, now);
   if (vacancy?.error) throw new Refusal(`${job.planned || job.retried ? '' : 'It was left unchanged. '}${addressAtRisk(vacancy)}`, '', 409);
   return Boolean(vacancy);
-}
-
-const nameTaken = () => new Refusal('Another endpoint now has its name.', '', 409);
-
-/** checkDefinition throws if the endpoint in Azure does not have the settings that the job has kept. @param {Job} job */
-async function checkDefinition({ id, definition }) {
-  if (JSON.stringify((await definitionOf(id)).body) !== JSON.stringify(definition?.body)) throw nameTaken();
-}
-
-/** creationTimeOf reads when the endpoint was created, if it exists. @param {Job} job @returns {Promise<string | undefined>} */
-async function creationTimeOf(job) {
-  const { privateEndpoints } = await command('EndpointTimes');
-  return Object.entries(privateEndpoints).find(([id]) => id.toLowerCase() === job.key)?.[1].createdAt;
 }
 
 /** repairSteps repeat a failed creation and replace an old registration. They keep the private endpoint. @param {Row} r */
@@ -149,31 +137,6 @@ const repairSteps = (r) => [
 async function deletionSteps(r, group) {
   if (group && !isStray(r) && store.routes.includes('POST /_sim/plan-disconnect')) return (await call('POST', 'plan-disconnect', { ...group, endpointId: r.id })).actions;
   return [...r.provisioning ? ['DeleteEndpoint', 'WaitForEndpoint'] : [], ...r.here && r.here.state !== 'DISCOVERED' ? ['Unregister', 'WaitForUnregistration'] : []];
-}
-
-/**
- * definitionOf returns the requests that create an endpoint as it is now.
- * @param {string} id
- * @returns {Promise<Definition>}
- */
-async function definitionOf(id) {
-  const [old, zoneGroups] = await Promise.all([look(azurePath(id)), lookAll(azurePath(`${id}/privateDnsZoneGroups`))]);
-  if (!old?.properties) throw new Refusal(`Cannot read ${nameOf(id)} in Azure. ${old?.error?.message || ''}`);
-  /** @type {(list: {name: string, properties: Record<string, unknown>}[] | undefined, ...fields: string[]) => unknown[]} */
-  const only = (list = [], ...fields) => list.map(({ name, properties }) => ({ name, properties: Object.fromEntries(fields.map((f) => [f, properties[f]])) }));
-  const p = old.properties, connectionFields = ['privateLinkServiceId', 'groupIds', 'requestMessage'];
-  return {
-    body: { location: old.location, tags: old.tags, properties: {
-      subnet: { id: p.subnet.id },
-      customNetworkInterfaceName: p.customNetworkInterfaceName || undefined,
-      applicationSecurityGroups: p.applicationSecurityGroups,
-      ipConfigurations: only(p.ipConfigurations, 'privateIPAddress', 'groupId', 'memberName'),
-      privateLinkServiceConnections: only(p.privateLinkServiceConnections, ...connectionFields),
-      manualPrivateLinkServiceConnections: only(p.manualPrivateLinkServiceConnections, ...connectionFields),
-    } },
-    zoneGroups: zoneGroups.map((/** @type {{id: string, properties: any}} */ g) =>
-      ({ path: azurePath(g.id), body: { properties: { privateDnsZoneConfigs: only(g.properties.privateDnsZoneConfigs, 'privateDnsZoneId') } } })),
-  };
 }
 
 /** @param {Job} job @param {Snapshot} now */
@@ -244,8 +207,10 @@ const requestSteps = {
     if (!endpointIn(job, now) && mustWaitForAddress(job, now)) return 'later';
     const fresh = await call('GET', 'snapshot'), state = endpointIn(job, fresh)?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
     if (!state && mustWaitForAddress(job, fresh)) return 'later';
-    if (state) await checkDefinition(job);
-    if (!showsEffect.CreateEndpoint(job, fresh)) await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
+    if (state) job.definition = await ownDefinition(job);
+    if (showsEffect.CreateEndpoint(job, fresh)) return;
+    await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
+    await recognizeEndpoint(job); // the journal may have dropped the request by the time of a retry
   },
   async RepeatCreation(job, now) {
     if (await creationTimeOf(job) !== job.seen.created) throw new Refusal('It was deleted or re-created after you selected it.', '', 409);

@@ -111,8 +111,8 @@ export async function act(action, rows, started) {
 /** retryJobs continues stopped re-creations with the definitions that they have kept. @param {Row[]} rows */
 export function retryJobs(rows) {
   const added = rows.map((r) => {
-    const job = newJob('re-create', r), { target, definition, original, subnetId } = r.task || job;
-    return { ...job, target, definition, original, subnetId, retried: true };
+    const job = newJob('re-create', r), { target, definition, original, replacement, subnetId } = r.task || job;
+    return { ...job, target, definition, original, replacement, subnetId, retried: true };
   });
   countJobs(added);
   saveJobs([...otherJobs(...rows), ...added]);
@@ -158,7 +158,7 @@ const onlyWaits = (job) => job.accepted || job.steps.every((step) => step.starts
  * restored any earlier moment or nothing, so the user decides whether to continue a re-creation.
  */
 function interruptJobs() {
-  const names = jobNames(jobs().filter((job) => store.wasReset || !onlyWaits(job)));
+  const names = jobNames(store.wasReset ? jobs() : runningJobs().filter((job) => !onlyWaits(job)));
   Object.assign(queue, noBatch());
   stopJobs('The server restarted.');
   if (store.wasReset) saveJobs([]);

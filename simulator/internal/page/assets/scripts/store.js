@@ -16,17 +16,17 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
  * @typedef {{id: string, kind: string, method?: string, operation?: string, path?: string, status?: number, code?: string, cloud?: string, delay?: string, retryAfter?: string, times: number, skip?: number,
  *   later?: boolean, met: number, fired: number, callers?: string[], since?: string, until?: string, over?: boolean}} Fault
  * @typedef {{id: string, command: string, target: string, message: string}} Failure
- * @typedef {{until?: string, azure?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance
+ * @typedef {{until?: string, azure?: string, operations?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance
  * @typedef {{faults: Fault[], failures: Failure[], settings?: {readLag?: Hindrance, endpointLimit?: Hindrance}}} Faults
  * @typedef {{text: string, tone: 'good' | 'busy' | 'bad'}} Message
  * @typedef {{works: boolean, reason?: string}} Judgment
  * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
  * @typedef {{body: any, zoneGroups: {path: string, body: unknown}[]}} Definition
  * @typedef {{created?: string, connection: string, here?: Connection}} Seen
- * A Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
- * original is the endpoint as the user saw it before the first attempt.
+ * In store.tasks, a Task with an error is a re-creation that has stopped. It keeps the endpoint's definition for a retry.
+ * original is the endpoint as the user saw it before the first attempt, and replacement is the creation time of the new endpoint.
  * accepted reports whether the task only waits for TiDB Cloud to activate the endpoint.
- * @typedef {{id: string, key: string, action: Action, target: string, subnetId: string, original: Seen, definition?: Definition, accepted?: boolean, error?: string}} Task
+ * @typedef {{id: string, key: string, action: Action, target: string, subnetId: string, original: Seen, replacement?: string, definition?: Definition, accepted?: boolean, error?: string}} Task
  */
 
 export const store = {
