@@ -10,21 +10,39 @@ import { clusterName, many, nameOf } from './rows.js';
 
 /**
  * @typedef {import('./store.js').Fault} Fault
+ * @typedef {Pick<Fault, 'cloud' | 'method' | 'path' | 'operation'>} Requests
  * Active is a fault that can be stopped. id is the simulator's fault ID or the name of a setting.
- * name is the title, and what describes the effect. overridden reports whether an older fault takes
- * all of its requests, and note names an older fault that can take some.
- * @typedef {{id: string, name: string, what: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: Fault, overridden?: boolean, note?: string}} Active
+ * name is the title, and what describes the effect. overridden reports whether another fault takes
+ * all of its requests, and note names an older fault that can take some. lasting reports whether it
+ * takes every request that it matches.
+ * @typedef {{id: string, name: string, what: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: Fault, overridden?: boolean, lasting?: boolean, note?: string}} Active
  */
 
-/** takesAll reports whether an older fault applies to every request that a newer one matches. @param {Fault} older @param {Fault} f */
-function takesAll(older, f) {
-  const unlimited = older.times < 0 && older.met >= (older.skip || 0) && !older.later && older.kind !== 'expire-credentials';
-  return unlimited && /** @type {const} */ (['cloud', 'method', 'path', 'operation']).every((field) => !older[field] || older[field] === f[field]);
+/** @param {Requests} requests */
+const methodsOf = ({ method = '' }) => method.split(',').map((m) => m.trim());
+
+/** takesAll reports whether a fault applies to all of the requests. @param {Fault} f @param {Requests} requests */
+function takesAll(f, requests) {
+  const unlimited = f.times < 0 && f.met >= (f.skip || 0) && !f.later && f.kind !== 'expire-credentials';
+  const allMethods = !f.method || methodsOf(requests).every((m) => methodsOf(f).includes(m));
+  return unlimited && allMethods && /** @type {const} */ (['cloud', 'path', 'operation']).every((field) => !f[field] || f[field] === requests[field]);
 }
 
-/** mayOverlap reports whether two faults can match the same request. It does not compare path patterns. @param {Fault} a @param {Fault} b */
+/** mayOverlap reports whether a request can match both selections. It does not compare path patterns. @param {Requests} a @param {Requests} b */
 const mayOverlap = (a, b) => /** @type {const} */ (['cloud', 'method', 'operation']).every((field) =>
   !a[field] || !b[field] || a[field].split(',').some((value) => b[field]?.includes(value.trim())));
+
+/** keepsOut reports whether the cloud never sees a request that meets a fault. @param {Fault} f */
+const keepsOut = (f) => f.kind === 'refuse' && !f.later || f.kind === 'reset-before';
+
+/** barrierOf returns the fault that keeps all of the requests from their cloud, unless an older fault lets some through. @param {Requests} requests @param {Fault[]} live */
+function barrierOf(requests, live) {
+  const first = live.find((f) => keepsOut(f) ? takesAll(f, requests) : mayOverlap(f, requests));
+  return first && keepsOut(first) ? first : undefined;
+}
+
+/** overriddenBy marks a fault that no request can reach. @param {Active} a @param {Fault} cover @returns {Active} */
+const overriddenBy = (a, cover) => ({ ...a, name: `${a.name} (overridden)`, what: `No effect until “${faultName(cover)}” ends`, overridden: true });
 
 /** @param {Fault} f @param {string} what @returns {Active} */
 const activeOf = (f, what) => ({
@@ -34,32 +52,47 @@ const activeOf = (f, what) => ({
 /** describeFault describes a fault that awaits requests. Only the oldest matching fault applies to a request. @param {Fault} f @param {Fault[]} older @returns {Active} */
 function describeFault(f, older) {
   const cover = older.find((o) => takesAll(o, f));
-  if (cover) return { ...activeOf(f, `No effect until “${faultName(cover)}” ends`), name: `${faultName(f)} (overridden)`, overridden: true };
+  if (cover) return overriddenBy(activeOf(f, ''), cover);
   const rival = older.find((o) => mayOverlap(o, f));
-  return { ...activeOf(f, outageOf(f)?.effect || `Applies to ${faultScope(f)}`), note: rival && `“${faultName(rival)}” overrides it for a request that matches both.` };
+  return { ...activeOf(f, outageOf(f)?.effect || `Applies to ${faultScope(f)}`), lasting: takesAll(f, f), note: rival && `“${faultName(rival)}” overrides it for a request that matches both.` };
 }
 
 /** holdsRequests reports whether stopping a fault would end a delay. A negative delay lasts until the client gives up. @param {Fault} f */
 const holdsRequests = (f) => parseFloat(f.delay || '') > 0 && store.entries.some((e) => e.Waiting && e.FaultID === f.id);
 
-/** actives returns the active faults, timed faults first and overridden faults last. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
+/** staleRequests returns the reads that a lag affects. @param {import('./store.js').Hindrance} lag @returns {Requests[]} */
+const staleRequests = ({ azure, operations, tidbCloud }) => [...azure || operations ? ['azure'] : [], ...tidbCloud ? ['tidbcloud'] : []].map((cloud) => ({ cloud, method: 'GET' }));
+
+/** rankOf orders faults by how surely a client meets them. @param {Active} a */
+function rankOf({ overridden, lasting, fault, until }) {
+  if (overridden) return 4;
+  if (fault && lasting) return takesAll(fault, { cloud: fault.cloud }) ? 0 : 1;
+  return until ? 2 : 3;
+}
+
+/** actives returns the active faults, first those that clients meet. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
 export function actives({ faults, failures, settings } = store.faults) {
   const { live = [], spent = [] } = Object.groupBy(faults, (f) => f.over || f.until && Date.parse(f.until) <= now() ? 'spent' : 'live');
   const list = live.map((f, i) => describeFault(f, live.slice(0, i)));
   for (const f of spent.filter(holdsRequests)) list.push({ ...activeOf(f, 'Delays no new requests. Stop it to end the current delays'), until: 0 });
-  /** @type {(id: string, name: string, what: string, end: () => Promise<unknown>, until?: string) => void} */
-  const add = (id, name, what, end, until) => { list.push({ id, name, what, since: 0, until: Date.parse(until || '') || 0, fired: 0, end }); };
-  if (settings?.readLag) add('readLag', settingNames.readLag, 'Reads lag behind writes', () => command('SetReadLag'), settings.readLag.until);
+  /**
+   * add lists a fault inside a cloud, which has an effect only on requests that arrive there.
+   * @type {(id: string, name: string, what: string, affected: Requests[], end: () => Promise<unknown>, until?: string) => void}
+   */
+  const add = (id, name, what, affected, end, until) => {
+    const a = { id, name, what, since: 0, until: Date.parse(until || '') || 0, fired: 0, end }, barriers = affected.map((requests) => barrierOf(requests, live));
+    list.push(barriers[0] && barriers.every(Boolean) ? overriddenBy(a, barriers[0]) : a);
+  };
+  if (settings?.readLag) add('readLag', settingNames.readLag, 'Reads lag behind writes', staleRequests(settings.readLag), () => command('SetReadLag'), settings.readLag.until);
   if (settings?.endpointLimit) {
-    const { full, most = 0, until } = settings.endpointLimit;
-    add('endpointLimit', full ? 'All virtual networks are full' : `Virtual networks are limited to ${many(most, 'endpoint')}`, 'New endpoints are rejected', () => command('LimitPrivateEndpoints', { most: 0 }), until);
+    const { full, most = 0, until } = settings.endpointLimit, name = full ? 'All virtual networks are full' : `Virtual networks are limited to ${many(most, 'endpoint')}`;
+    add('endpointLimit', name, 'New endpoints are rejected', [{ cloud: 'azure', method: 'PUT' }], () => command('LimitPrivateEndpoints', { most: 0 }), until);
   }
   for (const f of failures) {
-    const acceptance = f.command === 'FailNextAcceptance';
-    add(f.id, failureName(f.id), `Applies to ${acceptance ? clusterName(f.target) : nameOf(f.target)}`, () => call('DELETE', 'faults/' + encodeURIComponent(f.id)));
+    const [subject, affected] = f.command === 'FailNextAcceptance' ? [clusterName(f.target), { cloud: 'tidbcloud', method: 'POST' }] : [nameOf(f.target), { cloud: 'azure', method: 'PUT,PATCH,DELETE' }];
+    add(f.id, failureName(f.id), `Applies to ${subject}`, [affected], () => call('DELETE', 'faults/' + encodeURIComponent(f.id)));
   }
-  const rank = (/** @type {Active} */ a) => a.overridden ? 2 : a.until ? 0 : 1;
-  return list.sort((a, b) => rank(a) - rank(b));
+  return list.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Alarm shows the first active fault in the top bar, and counts the others. */
