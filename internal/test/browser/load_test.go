@@ -33,8 +33,8 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	var report string
 	b.eval(`window.report`, &report)
 	for _, want := range []string{
-		"The file keeps these active: Reads are stale; All virtual networks are full; The next acceptance will fail.",
-		"copy the variables again", "TIDBCLOUD_CLUSTER_ID", "It was paused, and is now running.",
+		"The file kept these active: Reads are stale; All virtual networks are full; The next acceptance will fail.",
+		"copy the variables again", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
 	} {
 		if !strings.Contains(report, want) {
 			t.Fatalf("%q is missing in\n%s", want, report)
@@ -51,21 +51,28 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	b.quiet()
 }
 
-// loadFile selects a state file, and confirms the load.
-func (b *tab) loadFile(content []byte) {
+// chooseFile selects a state file, which always has the same name.
+func (b *tab) chooseFile(content []byte) {
 	b.Helper()
 	file := filepath.Join(b.TempDir(), "saved.json")
 	if err := os.WriteFile(file, content, 0o600); err != nil {
 		b.Fatal(err)
 	}
 	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{file}))
+}
+
+// loadFile selects a state file, and confirms the load.
+func (b *tab) loadFile(content []byte) {
+	b.Helper()
+	b.chooseFile(content)
 	b.click("Replace state")
 }
+
+const warns = `document.querySelector('.message').innerText.startsWith('Copy the variables again, because')`
 
 func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	t.Parallel()
 	requireChromium(t)
-	const warns = `document.querySelector('.message').innerText.includes('Copy the variables again, because')`
 	w := newServedWorld(t, "-seed", "2")
 	b := open(t, w.page(""))
 	b.verdict("Which cluster")
@@ -85,13 +92,15 @@ func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	b.review("reset-paused")
 
 	b.eval(holdEvents, nil) // the event of the reset arrives after its response
+	shown := b.recordMessages()
 	b.click("Reset simulator")
+	shown("The simulator was reset, and its clock has resumed.")
+	b.review("reset-done")
 	b.until(warns)
 	b.eval(`release()`, nil)
 	w.post("commands/AddCluster", `{"displayName":"after-the-reset"}`)
 	b.until(`document.querySelector('.panel').textContent.includes('after-the-reset')`)
 	b.wantText(`String(`+warns+`)`, "true")
-	b.sees("The simulator was reset, and its clock has resumed.")
 	b.review("reset-warning")
 
 	w.post("faults", `{"method":"PUT","status":403}`)
@@ -102,4 +111,63 @@ func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	b.until(warns)
 	b.click("Dismiss the message")
 	b.until(`document.querySelector('.message').innerText === ''`)
+}
+
+func TestVariablesWarningEnds(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	for name, end := range map[string]func(b *tab, w *world, state []byte){
+		"copied": func(b *tab, _ *world, _ []byte) {
+			b.clipboard()
+			shown := b.recordMessages()
+			b.click("Copy variables")
+			shown("Copied the environment variables, including secrets")
+			b.lacks("Copied the environment variables")
+		},
+		"loaded again": func(b *tab, _ *world, state []byte) {
+			b.loadFile(state)
+			b.sees("The variables are unchanged.")
+			b.sees("All faults were cleared.")
+			b.review("loaded-unchanged")
+		},
+		"reset by another client": func(b *tab, w *world, _ []byte) {
+			w.post("reset", "{}")
+			w.post("commands/Pause", "{}")
+			b.until(`document.querySelector('#pause').innerText === 'Resume'`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, state := newServedWorld(t, "-seed", "2"), newWorld(t, nil).save().Bytes()
+			b := open(t, w.page(""))
+			b.verdict("Which cluster")
+			b.loadFile(state)
+			b.verdict("Loaded saved.json")
+			b.until(warns + ` && document.querySelector('#pause').innerText === 'Pause'`)
+			end(b, w, state)
+			b.wantText(`document.querySelector('.message').innerText`, "")
+			b.quiet()
+		})
+	}
+}
+
+func TestLoadErrorBelongsToItsFile(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	b := open(t, newServedWorld(t).page(""))
+	b.verdict("Which cluster")
+	for content, cause := range map[string]string{
+		"":               "the file is empty",
+		`{"name":"app"}`: "the JSON does not specify a simulator state format",
+		"[]":             "a JSON value has the wrong type or format",
+		"{} {}":          "unexpected data follows at byte 2",
+	} {
+		b.chooseFile([]byte(content))
+		b.verdict("Load saved.json?")
+		b.lacks("Could not load")
+		b.click("Replace state")
+		b.until(inlineError)
+		b.wantText(inlineError, "Could not load saved.json. Invalid state file: "+cause+". Choose a file that Save has downloaded.")
+	}
+	b.review("load-error")
 }

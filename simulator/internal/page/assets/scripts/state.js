@@ -10,7 +10,7 @@ import { endpoints, many } from './rows.js';
 import { changed, say, store, useStore, warn } from './store.js';
 
 /**
- * Report is what a load did. faults are the names of those that the file has kept active.
+ * Report is what a load did. faults are the names of those that the file kept active.
  * @typedef {{name: string, faults: string[], variables: string[], resumed: boolean}} Report
  */
 
@@ -29,7 +29,7 @@ export async function save() {
 export function chooseFile(input) {
   store.file = input.files?.[0] || null;
   input.value = '';
-  changed();
+  say(''); // an error is about the previous file
   if (store.file) go(within('load'));
 }
 
@@ -38,7 +38,7 @@ const variables = async () => store.routes.includes('GET /_sim/environment') ? (
 
 /**
  * replaceState sends a request that replaces the simulator state. It returns the names of the variables
- * that have changed, and whether a paused clock has resumed.
+ * that have changed, and whether a paused clock has resumed. It also warns of the changed variables.
  * @param {() => Promise<unknown>} request
  */
 async function replaceState(request) {
@@ -51,14 +51,13 @@ async function replaceState(request) {
   });
   const [after, clock] = await Promise.all([variables(), call('GET', 'clock')]);
   const differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
-  return { variables: [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))], resumed: Boolean(wasPaused && !clock.paused) };
+  const names = [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
+  warn(names.length ? `Copy the variables again, because ${names.length} of them changed.` : '');
+  return { variables: names, resumed: Boolean(wasPaused && !clock.paused) };
 }
 
-/** @param {string[]} names the variables that have changed */
-const copyAgain = (names) => `Copy the variables again, because ${names.length} of them changed.`;
-
 /** loadError words an error for a user of the Save button, instead of a caller of the API. @param {unknown} e */
-const loadError = (e) => messageOf(e).replace(/ \(expected the output of .*?\): simulator: load/, '').replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.');
+const loadError = (e) => messageOf(e).replace(/ \(expected the output of .*?\): simulator: load(: not a saved state)?/, '').replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.');
 
 /** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
 async function load(file, show) {
@@ -66,17 +65,14 @@ async function load(file, show) {
     throw new Error(`Could not load ${file.name}. ${loadError(e)}`);
   });
   show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), ...effects });
-  if (effects.variables.length) warn(copyAgain(effects.variables));
   store.file = null;
   changed();
 }
 
 /** reset restores the initial state. If that cancels jobs, their message stays. */
 async function reset() {
-  const cancels = jobs().length > 0, { variables: names, resumed } = await replaceState(() => call('POST', 'reset'));
-  const done = `The simulator was reset${resumed ? ', and its clock has resumed' : ''}.`;
-  if (names.length) warn(`${copyAgain(names)} ${done}`);
-  else if (!cancels) say(done);
+  const cancels = jobs().length > 0, { resumed } = await replaceState(() => call('POST', 'reset'));
+  if (!cancels) say(`The simulator was reset${resumed ? ', and its clock has resumed' : ''}.`);
   go('#/endpoints');
 }
 
@@ -87,12 +83,12 @@ const replaced = () => `${many(endpoints().length, 'endpoint')}, the timeline an
 
 const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json">Save first<//>`;
 
-/** Loaded reports what a load did. @param {Report} result */
+/** Loaded reports what a load did. It uses the past tense for what can change while it is open. @param {Report} result */
 function Loaded({ name, faults, variables: names, resumed }) {
   const effects = [
     ['Variables', names.length ? `These have changed, so copy the variables again: ${names.join(', ')}.` : 'The variables are unchanged.'],
-    ['Faults', faults.length ? `Request faults were cleared. The file keeps these active: ${faults.join('; ')}.` : 'No fault is active.'],
-    ['Clock', `The clock continues from the saved time.${resumed ? ' It was paused, and is now running.' : ''}`],
+    ['Faults', faults.length ? `Request faults were cleared. The file kept these active: ${faults.join('; ')}.` : 'All faults were cleared.'],
+    ['Clock', `The clock was set to the saved time.${resumed ? ' It was paused, and the load resumed it.' : ''}`],
     ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
   ];
   return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'Your clients need the new variables, although their old credentials remain valid.' : 'Your clients can continue.'}</p>
@@ -108,7 +104,7 @@ export function Load() {
   if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
   return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
     <p class="cause">This replaces ${replaced()}</p>
-    <${Do} key=${file.name} kind="main danger" does=${() => load(file, show)} more=${saveFirst()}>Replace state<//>`;
+    <${Do} about=${file} kind="main danger" does=${() => load(file, show)} more=${saveFirst()}>Replace state<//>`;
 }
 
 /** Reset asks for confirmation before it resets the simulator. */

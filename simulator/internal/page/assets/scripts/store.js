@@ -48,7 +48,7 @@ export const store = {
   tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by the key of the row
   file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
-  warning: '', // shown whenever there is no message, until it is dismissed
+  warning: '', // shown whenever there is no message, until it is followed, dismissed or about a previous state
 };
 
 /** @type {Set<() => void>} */
@@ -76,6 +76,15 @@ export function useStore() {
 let runningTasks = new Map();
 
 /**
+ * showTasks shows the unfinished jobs, and those earlier ones that have finished. A job that was
+ * canceled or discarded has no result to wait for.
+ * @param {Map<string, Task>} earlier
+ */
+function showTasks(earlier) {
+  store.tasks = new Map([...[...earlier].filter(([, task]) => !task.error), ...runningTasks]);
+}
+
+/**
  * setTasks reports the unfinished jobs. A finished job stays in store.tasks until a snapshot shows its
  * result, so that the UI does not offer the same action again.
  * @param {Task[]} tasks
@@ -85,8 +94,9 @@ export function setTasks(tasks) {
   if (!added && tasks.length === runningTasks.size) return;
   runningTasks = new Map(tasks.map((task) => [task.key, task]));
   void refresh();
-  if (!added) return;
-  store.tasks = new Map([...store.tasks, ...runningTasks]);
+  const dropped = [...store.tasks.values()].some((task) => task.error && !runningTasks.has(task.key));
+  if (!added && !dropped) return;
+  showTasks(store.tasks);
   changed();
 }
 
@@ -100,7 +110,12 @@ export function say(text, tone = 'good') {
   changed();
 }
 
-/** warn shows a message that outlasts a reset, and that later messages only cover. An empty text dismisses it. @param {string} text */
+/** retract removes a message if the bottom bar still shows it. @param {string} text */
+export function retract(text) {
+  if (store.message?.text === text) say('');
+}
+
+/** warn shows a message that later messages only cover. An empty text dismisses it. @param {string} text */
 export function warn(text) {
   store.warning = text;
   changed();
@@ -121,7 +136,6 @@ export const persons = (ms) => Math.round(ms * (store.status?.pace || 1));
 
 /** @type {EventSource | null} */
 let stream = null;
-let refusedWith = ''; // the last error from opening the event stream
 
 /**
  * listen subscribes to the event stream, which the browser reconnects automatically. A hidden tab
@@ -140,12 +154,12 @@ export function listen() {
     const last = store.status;
     store.status = /** @type {Status} */ (JSON.parse(m.data));
     store.heard = performance.now();
-    if (store.message?.text === refusedWith) store.message = null;
     const another = last?.world !== store.status.world;
+    if ((another || !store.live) && store.message?.tone === 'bad') store.message = null; // it is about the previous state or connection
     if (another) {
+      if (!store.replacing) store.warning = ''; // this tab's own response can arrive before the event
       store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
-      if (store.message?.tone === 'bad') store.message = null; // it is about the previous state
       store.entries = [];
       store.owners.clear();
       store.picked.clear();
@@ -170,10 +184,7 @@ async function refused() {
   const controller = new AbortController();
   try {
     const response = await fetch('/_sim/events', { signal: controller.signal });
-    if (!response.ok) {
-      refusedWith = (await response.json()).error.message;
-      say(refusedWith, 'bad');
-    }
+    if (!response.ok) say((await response.json()).error.message, 'bad');
   } catch { /* reported by the next attempt */ } finally {
     controller.abort();
   }
@@ -234,7 +245,7 @@ async function readAll() {
   ]);
   if (world !== store.status?.world) { more = true; return; } // the state was replaced meanwhile
   store.snapshot = snapshot;
-  store.tasks = new Map([...tasks, ...runningTasks]);
+  showTasks(tasks);
   store.verdicts = verdicts;
   store.faults = faults;
   store.routes = routes.routes;
