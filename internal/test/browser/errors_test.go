@@ -50,6 +50,8 @@ func TestFaultButtonErrorBelongsToItsChoice(t *testing.T) {
 	b.choose("select[aria-label=Cluster]", other.ClusterID)
 	b.until(`!` + cards + `.includes(` + quoted(denied) + `)`)
 
+	b.click("+1 min") // another button must leave the error
+	b.wantText(`document.querySelector('.message').innerText`, denied+": Forbidden (injected fault).")
 	b.click("Pause the cluster") // it has no message of its own that would replace the error
 	b.sees("The cluster is pausing")
 	b.wantText(`document.querySelector('.message').innerText`, "")

@@ -94,12 +94,21 @@ func TestRetryKeepsANewOwner(t *testing.T) {
 	}
 }
 
+// awaitDelayedCreation waits until Azure has executed the request whose response it delays. The clock
+// then stands at the creation time.
+func (b *tab) awaitDelayedCreation(w *world) {
+	b.Helper()
+	b.until(isDeleting)
+	w.settle()
+	b.verdict("Azure is creating pe")
+}
+
 // stopDuringCreation re-creates pe, and cancels while the response to the creation is outstanding.
 func (b *tab) stopDuringCreation(w *world) {
 	b.Helper()
 	w.post("faults", `{"kind":"delay-reply","method":"PUT","delay":"-1s"}`)
 	b.click("Delete and re-create")
-	b.settleUntil(w, `document.querySelector('.path').innerText.includes('Pending')`)
+	b.awaitDelayedCreation(w)
 	b.click("Cancel the remaining steps")
 	b.until(isUnfinished)
 }
@@ -110,7 +119,29 @@ func TestRetryKeepsANewOwnerAfterAMissingResponse(t *testing.T) {
 	w.addOwned()
 	b := open(t, w.page("#/endpoints/pe"))
 	b.stopDuringCreation(w)
+	// These requests have the same time as the creation.
+	w.send("GET", w.endpointID("pe")+"?api-version=2025-09-01", "null")
+	w.create("other", w.cluster.ServiceID)
 	b.wantRetryToKeepANewOwner(w)
+}
+
+func TestRecreationStopsIfItsNewEndpointIsDeleted(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.addOwned()
+	w.post("faults", `{"method":"PUT","later":true}`)
+	b := open(t, w.page("#/endpoints/pe"))
+	b.click("Delete and re-create")
+	b.settleUntil(w, isUnfinished)
+	w.post("faults", `{"kind":"delay-reply","method":"PUT","delay":"1000h"}`)
+	b.click("Retry")
+	eventually(t, "the delayed request", func() bool { return w.sim.Faults()[1].Fired > 0 })
+	w.settle()
+	w.deletes("pe")
+	w.settle()
+	w.sim.ClearFaults() // delivers the response
+	b.settleUntil(w, hasEnded)
+	b.wantText(firstJob+`?.error ?? ''`, "Azure failed to create the private endpoint.")
 }
 
 func TestRecreationKeepsAnOwnerThatChangesBeforeItsRequestIsRepeated(t *testing.T) {
@@ -120,7 +151,7 @@ func TestRecreationKeepsAnOwnerThatChangesBeforeItsRequestIsRepeated(t *testing.
 	w.post("faults", `{"kind":"delay-reply","method":"PUT","delay":"-1s"}`)
 	b := open(t, w.page("#/endpoints/pe"))
 	b.click("Delete and re-create")
-	b.settleUntil(w, `document.querySelector('.path').innerText.includes('Pending')`)
+	b.awaitDelayedCreation(w)
 	w.settle()
 	w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
 	w.send("PUT", w.endpointID("pe")+"?api-version=2025-09-01", w.ownedBody("new/team"))
@@ -161,9 +192,11 @@ func TestRetryRejectsAnotherOwnersEndpoint(t *testing.T) {
 			create(w)
 			w.settle()
 			b.sees("other/team")
-			b.click("Retry")
-			b.settleUntil(w, hasEnded)
-			b.wantText(firstJob+`?.error ?? ''`, "Another endpoint now has its name.")
+			for range 2 { // the first attempt must not remember the endpoint
+				b.click("Retry")
+				b.settleUntil(w, hasEnded)
+				b.wantText(firstJob+`?.error ?? ''`, "Another endpoint now has its name.")
+			}
 			w.wantTags(map[string]string{ownertag.Fleet: "other/team"})
 			if got := w.status("pe"); got != "DISCOVERED" {
 				t.Errorf("the registration is %q, want DISCOVERED", got)

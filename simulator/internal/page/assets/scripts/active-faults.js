@@ -64,13 +64,13 @@ const holdsRequests = (f) => parseFloat(f.delay || '') > 0 && store.entries.some
 const staleRequests = ({ azure, operations, tidbCloud }) => [...azure || operations ? ['azure'] : [], ...tidbCloud ? ['tidbcloud'] : []].map((cloud) => ({ cloud, method: 'GET' }));
 
 /** rankOf orders faults by how surely a client meets them. @param {Active} a */
-function rankOf({ overridden, lasting, fault, until }) {
-  if (overridden) return 4;
+function rankOf({ overridden, lasting, fault }) {
+  if (overridden) return 3;
   if (fault && lasting) return takesAll(fault, { cloud: fault.cloud }) ? 0 : 1;
-  return until ? 2 : 3;
+  return 2;
 }
 
-/** actives returns the active faults, first those that clients meet. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
+/** actives returns the active faults, first those that clients meet, and among equals the timed ones. @param {import('./store.js').Faults} [listed] @returns {Active[]} */
 export function actives({ faults, failures, settings } = store.faults) {
   const { live = [], spent = [] } = Object.groupBy(faults, (f) => f.over || f.until && Date.parse(f.until) <= now() ? 'spent' : 'live');
   const list = live.map((f, i) => describeFault(f, live.slice(0, i)));
@@ -92,7 +92,7 @@ export function actives({ faults, failures, settings } = store.faults) {
     const [subject, affected] = f.command === 'FailNextAcceptance' ? [clusterName(f.target), { cloud: 'tidbcloud', method: 'POST' }] : [nameOf(f.target), { cloud: 'azure', method: 'PUT,PATCH,DELETE' }];
     add(f.id, failureName(f.id), `Applies to ${subject}`, [affected], () => call('DELETE', 'faults/' + encodeURIComponent(f.id)));
   }
-  return list.sort((a, b) => rankOf(a) - rankOf(b));
+  return list.sort((a, b) => rankOf(a) - rankOf(b) || Math.sign(b.until) - Math.sign(a.until));
 }
 
 /** Alarm shows the first active fault in the top bar, and counts the others. */
