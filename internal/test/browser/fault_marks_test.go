@@ -119,7 +119,7 @@ func TestEveryRequestThatMetAFaultIsListed(t *testing.T) {
 func TestExportFollowsTheFilter(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	for _, name := range []string{"orders", "billing"} {
+	for _, name := range []string{"orders", "invoices"} {
 		w.connect(name, w.cluster, "")
 	}
 	b := open(t, w.page("#/timeline?text=orders"))
@@ -132,7 +132,7 @@ func TestExportFollowsTheFilter(t *testing.T) {
 	b.eval(`Promise.all([`+copied+`, ...[...document.querySelectorAll('a[download]')].map(a => fetch(a.href).then(r => r.text()))])`, &exports)
 	testhar.Check(t, exports[1])
 	for _, export := range exports {
-		if !strings.Contains(export, "privateEndpoints/orders") || strings.Contains(export, "billing") {
+		if !strings.Contains(export, "privateEndpoints/orders") || strings.Contains(export, "invoices") {
 			t.Errorf("want only the entries of orders in\n%s", export)
 		}
 	}
