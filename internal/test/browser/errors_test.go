@@ -77,6 +77,7 @@ func TestConnectionErrorEndsWithTheOutage(t *testing.T) {
 			if state == "same" {
 				server.CloseClientConnections()
 				b.until(`document.querySelector('.message').textContent === ''`)
+				b.lacks("Cannot reach the simulator")
 				return
 			}
 			stop(server)
@@ -88,4 +89,37 @@ func TestConnectionErrorEndsWithTheOutage(t *testing.T) {
 			b.lacks("Cannot reach the simulator")
 		})
 	}
+}
+
+func TestCloudErrorOutlastsAReconnection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.add(simulator.EndpointStateRejected, "pe")
+	w.post("faults", `{"method":"DELETE","cloud":"azure","status":403}`)
+	server := serveAt(t, testport.Reserve(t), w.sim)
+	t.Cleanup(func() { stop(server) })
+	b := open(t, server.URL+"/_sim/#/endpoints/pe")
+	b.click("Delete and re-create")
+	b.until(inlineError + ` === ` + quoted(forbidden))
+	server.CloseClientConnections()
+	w.add(simulator.EndpointStateActive, "later") // only a new event stream reports it
+	b.until(names + `.length === 2`)
+	b.wantText(inlineError, forbidden)
+	b.wantText(`document.querySelector('.message').innerText`, forbidden)
+}
+
+func TestErrorOfStopBelongsToItsFault(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.post("faults", `{"method":"DELETE","status":403}`)
+	b := open(t, w.page("#/faults/now"))
+	b.eval(`(() => {
+		const real = fetch;
+		window.fetch = (url, init) => init?.method === 'DELETE' ? Promise.reject(new TypeError('offline')) : real(url, init);
+	})()`, nil)
+	b.click("Stop fault")
+	b.until(inlineError + `.startsWith('Cannot reach the simulator')`)
+	w.post("faults", `{"cloud":"tidbcloud","status":503,"times":-1}`)
+	b.verdict("TiDB Cloud is down")
+	b.wantText(inlineError, "")
 }

@@ -30,7 +30,8 @@ func TestFaultThatClientsMeetLeads(t *testing.T) {
 		"some methods": {[]string{`faults {"method":"DELETE, PUT","kind":"reset-before","times":-1}`, full, stale}, "Reset the connection; Reads are stale; All virtual networks are full (overridden)"},
 		"one path":     {[]string{`faults {"path":"privateEndpoints/*","status":403,"times":-1}`, full}, "Return error 403; All virtual networks are full"},
 		"older path":   {[]string{`faults {"path":"subnets/*","status":403,"times":-1}`, azureDown, full}, "Azure is down; Return error 403; All virtual networks are full (overridden)"},
-		"one request":  {[]string{`faults {"status":403}`, full}, "All virtual networks are full; Return error 403"},
+		"one request":  {[]string{`faults {"status":403}`, full}, "Return error 403; All virtual networks are full"},
+		"one write":    {[]string{`faults {"method":"DELETE","status":403}`, full}, "All virtual networks are full; Return error 403"},
 		"slow first":   {[]string{`faults {"cloud":"azure","kind":"delay-reply","delay":"1s","times":-1}`, azureDown, full}, "Azure is slow; All virtual networks are full; Azure is down (overridden)"},
 		"later first":  {[]string{`faults {"method":"PUT","later":true,"times":-1}`, azureDown, full}, "Azure is down; All virtual networks are full; Fail the operation"},
 	} {

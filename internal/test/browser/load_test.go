@@ -2,9 +2,14 @@ package browser
 
 import (
 	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -126,7 +131,7 @@ func TestVariablesWarningEnds(t *testing.T) {
 		},
 		"loaded again": func(b *tab, _ *world, state []byte) {
 			b.loadFile(state)
-			b.sees("The variables are unchanged.")
+			b.sees("The load changed no variables.")
 			b.sees("All faults were cleared.")
 			b.review("loaded-unchanged")
 		},
@@ -149,6 +154,36 @@ func TestVariablesWarningEnds(t *testing.T) {
 			b.quiet()
 		})
 	}
+}
+
+// The tab sees a restart as another state after a lost connection.
+func TestVariablesWarningOutlastsARestart(t *testing.T) {
+	t.Parallel()
+	requireChromium(t)
+	w := newServedWorld(t, "-seed", "2")
+	target, err := url.Parse(w.base)
+	w.must(err)
+	var down atomic.Bool
+	forward := httputil.NewSingleHostReverseProxy(target)
+	proxy := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		if down.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		forward.ServeHTTP(rw, r)
+	}))
+	t.Cleanup(func() { stop(proxy) })
+	b := open(t, proxy.URL+"/_sim/")
+	b.verdict("Which cluster")
+	b.loadFile(newWorld(t, nil).save().Bytes())
+	b.until(warns + ` && document.querySelector('#pause').innerText === 'Pause'`)
+
+	down.Store(true)
+	proxy.CloseClientConnections()
+	b.sees("Connection lost")
+	w.post("reset", "{}")
+	down.Store(false)
+	b.lacks("Connection lost")
+	b.wantText(`String(`+warns+`)`, "true")
 }
 
 func TestLoadErrorBelongsToItsFile(t *testing.T) {

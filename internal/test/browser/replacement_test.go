@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,7 +100,11 @@ func TestRetryKeepsANewOwner(t *testing.T) {
 func (b *tab) awaitDelayedCreation(w *world) {
 	b.Helper()
 	b.until(isDeleting)
-	w.settle()
+	inDeletion := func(e simulator.PrivateEndpointSnapshot) bool { return e.ProvisioningState == "Deleting" }
+	for slices.ContainsFunc(w.sim.Snapshot().PrivateEndpoints, inDeletion) { // settle could also finish the creation
+		clock := w.sim.Clock()
+		w.sim.Advance(clock.Next.Sub(clock.Now))
+	}
 	b.verdict("Azure is creating pe")
 }
 
@@ -200,6 +205,44 @@ func TestRetryRejectsAnotherOwnersEndpoint(t *testing.T) {
 			w.wantTags(map[string]string{ownertag.Fleet: "other/team"})
 			if got := w.status("pe"); got != "DISCOVERED" {
 				t.Errorf("the registration is %q, want DISCOVERED", got)
+			}
+		})
+	}
+}
+
+func TestRecreationLeavesAnEndpointThatReplacesItsOwn(t *testing.T) {
+	t.Parallel()
+	const version = "?api-version=2025-09-01"
+	for name, hasZoneGroup := range map[string]bool{"before the acceptance": false, "before the zone group": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, nil)
+			w.addOwned()
+			id := w.endpointID("pe")
+			zoneGroup := id + "/privateDnsZoneGroups/default" + version
+			if hasZoneGroup {
+				zone := strings.Replace(id, "privateEndpoints/pe", "privateDnsZones/example.internal", 1)
+				w.send("PUT", zone+"?api-version=2024-06-01", `{"location":"global"}`)
+				w.settle()
+				w.send("PUT", zoneGroup, fmt.Sprintf(`{"properties":{"privateDnsZoneConfigs":[{"name":"z","properties":{"privateDnsZoneId":%q}}]}}`, zone))
+				w.settle()
+			}
+			w.post("faults", `{"kind":"delay-reply","method":"PUT","delay":"1000h"}`)
+			b := open(t, w.page("#/endpoints/pe"))
+			b.click("Delete and re-create")
+			b.awaitDelayedCreation(w)
+			w.settle()
+			w.deletes("pe")
+			w.settle()
+			w.send("PUT", id+version, w.ownedBody("other/team"))
+			w.settle()
+			w.sim.ClearFaults() // delivers the response
+			b.settleUntil(w, hasEnded)
+			b.sees("Could not re-create pe. Another endpoint now has its name.")
+			var document struct{ Status int }
+			w.get("documents?path="+url.QueryEscape(zoneGroup), &document)
+			if got := w.status("pe"); got != "DISCOVERED" || document.Status != http.StatusNotFound {
+				t.Errorf("the registration is %q and the zone group returns %d, want DISCOVERED and 404", got, document.Status)
 			}
 		})
 	}

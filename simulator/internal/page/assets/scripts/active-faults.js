@@ -66,8 +66,9 @@ const staleRequests = ({ azure, operations, tidbCloud }) => [...azure || operati
 /** rankOf orders faults by how surely a client meets them. @param {Active} a */
 function rankOf({ overridden, lasting, fault }) {
   if (overridden) return 3;
-  if (fault && lasting) return takesAll(fault, { cloud: fault.cloud }) ? 0 : 1;
-  return 2;
+  // A fault with a count left takes the next requests, like an unlimited one.
+  if (fault && takesAll({ ...fault, times: -1 }, { cloud: fault.cloud })) return 0;
+  return lasting ? 1 : 2;
 }
 
 /** actives returns the active faults, first those that clients meet, and among equals the timed ones. @param {import('./store.js').Faults} [listed] @returns {Active[]} */

@@ -174,6 +174,11 @@ async function checkStillUnwanted(job) {
   return now;
 }
 
+/** checkStillOwn throws if another client has replaced the endpoint that a re-creation has created. @param {Job} job */
+async function checkStillOwn(job) {
+  if (job.action === 're-create' && !await recognizeEndpoint(job)) throw nameTaken();
+}
+
 /** zoneGroupOf returns the first private DNS zone group that a job has still to wait for. @param {Job} job */
 const zoneGroupOf = ({ definition, steps }) => (definition?.zoneGroups || []).slice(-steps.filter((step) => step === 'WaitForZoneGroup').length)[0];
 
@@ -218,14 +223,17 @@ const requestSteps = {
   },
   async CreateZoneGroup(job) {
     const { path, body } = zoneGroupOf(job);
+    await checkStillOwn(job);
     await sendFor(job, 'PUT', path, body);
   },
   async Accept(job, now) {
     const { state, message } = registrationIn(job, now) || {};
     if (state === 'ACTIVE') return;
     if (state === 'FAILED') throw new Refusal(`TiDB Cloud could not accept it. Reason: ${message || 'not reported'}`, 'tidbcloud', 400);
-    if (state === 'DISCOVERED' && !job.accepted) await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
-    else if (state !== 'PENDING') throw new Refusal('It is no longer registered in TiDB Cloud.', 'tidbcloud', 400);
+    if (state === 'DISCOVERED' && !job.accepted) {
+      await checkStillOwn(job);
+      await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+    } else if (state !== 'PENDING') throw new Refusal('It is no longer registered in TiDB Cloud.', 'tidbcloud', 400);
     job.accepted = true;
     return 'later'; // the activation can still fail
   },

@@ -86,12 +86,12 @@ const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json
 /** Loaded reports what a load did. It uses the past tense for what can change while it is open. @param {Report} result */
 function Loaded({ name, faults, variables: names, resumed }) {
   const effects = [
-    ['Variables', names.length ? `These have changed, so copy the variables again: ${names.join(', ')}.` : 'The variables are unchanged.'],
+    ['Variables', names.length ? `The load changed these variables: ${names.join(', ')}.` : 'The load changed no variables.'],
     ['Faults', faults.length ? `Request faults were cleared. The file kept these active: ${faults.join('; ')}.` : 'All faults were cleared.'],
     ['Clock', `The clock was set to the saved time.${resumed ? ' It was paused, and the load resumed it.' : ''}`],
     ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
   ];
-  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'Your clients need the new variables, although their old credentials remain valid.' : 'Your clients can continue.'}</p>
+  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'The load changed IDs that your clients use, but kept their credentials.' : 'The load kept the IDs and credentials that your clients use.'}</p>
     ${names.length > 0 && html`<${CopyEnvironment}/>`}
     <section><ul class="todo">${effects.map(([title, text]) => html`<li key=${title} class="one"><span><b>${title}</b><span class="soft">${text}</span></span></li>`)}</ul></section>`;
 }

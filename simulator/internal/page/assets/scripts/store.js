@@ -18,7 +18,7 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
  * @typedef {{id: string, command: string, target: string, message: string}} Failure
  * @typedef {{until?: string, azure?: string, operations?: string, tidbCloud?: string, most?: number, full?: boolean}} Hindrance
  * @typedef {{faults: Fault[], failures: Failure[], settings?: {readLag?: Hindrance, endpointLimit?: Hindrance}}} Faults
- * @typedef {{text: string, tone: 'good' | 'busy' | 'bad'}} Message
+ * @typedef {{text: string, tone: 'good' | 'busy' | 'bad', outage: boolean}} Message
  * @typedef {{works: boolean, reason?: string}} Judgment
  * @typedef {'delete' | 're-create' | 'repair' | 'accept'} Action
  * @typedef {{body: any, zoneGroups: {path: string, body: unknown}[]}} Definition
@@ -33,6 +33,7 @@ export const store = {
   status: /** @type {Status | null} */ (null),
   heard: 0, // when the status arrived, as performance.now()
   live: false, // the event stream is open
+  connections: 0, // how often the stream has opened
   lost: 0, // when the stream was lost, as performance.now()
   lostAt: 0, // when the stream was lost, as Date.now()
   replacing: false, // this tab has asked for another state, which the event stream has not reported yet
@@ -102,10 +103,15 @@ export function setTasks(tasks) {
 
 let fading = 0;
 
-/** say shows a message in the bottom bar. An error stays until it is dismissed or replaced, and other messages stay for 6 seconds. @param {string} text @param {Message['tone']} [tone] */
-export function say(text, tone = 'good') {
+/**
+ * say shows a message in the bottom bar for 6 seconds. An error stays as long as the simulator state,
+ * or, if it reports an outage, until the event stream opens again.
+ * @param {string} text
+ * @param {Message['tone']} [tone]
+ */
+export function say(text, tone = 'good', outage = false) {
   clearTimeout(fading);
-  store.message = text ? { text, tone } : null;
+  store.message = text ? { text, tone, outage } : null;
   if (text && tone !== 'bad') fading = setTimeout(() => say(''), 6000);
   changed();
 }
@@ -155,9 +161,14 @@ export function listen() {
     store.status = /** @type {Status} */ (JSON.parse(m.data));
     store.heard = performance.now();
     const another = last?.world !== store.status.world;
-    if ((another || !store.live) && store.message?.tone === 'bad') store.message = null; // it is about the previous state or connection
+    if (!store.live) {
+      store.connections++;
+      if (store.message?.outage) store.message = null;
+    }
     if (another) {
-      if (!store.replacing) store.warning = ''; // this tab's own response can arrive before the event
+      if (store.message?.tone === 'bad') store.message = null;
+      // A restart does not bring the old variables back, and this tab's own response can arrive before the event.
+      if (store.live && !store.replacing) store.warning = '';
       store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
       store.entries = [];
@@ -184,7 +195,7 @@ async function refused() {
   const controller = new AbortController();
   try {
     const response = await fetch('/_sim/events', { signal: controller.signal });
-    if (!response.ok) say((await response.json()).error.message, 'bad');
+    if (!response.ok) say((await response.json()).error.message, 'bad', true);
   } catch { /* reported by the next attempt */ } finally {
     controller.abort();
   }
