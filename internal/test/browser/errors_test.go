@@ -96,14 +96,10 @@ func TestCloudErrorOutlastsAReconnection(t *testing.T) {
 	w := newWorld(t, nil)
 	w.add(simulator.EndpointStateRejected, "pe")
 	w.post("faults", `{"method":"DELETE","cloud":"azure","status":403}`)
-	server := serveAt(t, testport.Reserve(t), w.sim)
-	t.Cleanup(func() { stop(server) })
-	b := open(t, server.URL+"/_sim/#/endpoints/pe")
+	b, interrupt := openInterruptible(w, "#/endpoints/pe")
 	b.click("Delete and re-create")
 	b.until(inlineError + ` === ` + quoted(forbidden))
-	server.CloseClientConnections()
-	w.add(simulator.EndpointStateActive, "later") // only a new event stream reports it
-	b.until(names + `.length === 2`)
+	interrupt(func() {})
 	b.wantText(inlineError, forbidden)
 	b.wantText(`document.querySelector('.message').innerText`, forbidden)
 }

@@ -2,14 +2,9 @@ package browser
 
 import (
 	"encoding/json"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -161,28 +156,11 @@ func TestVariablesWarningOutlastsARestart(t *testing.T) {
 	t.Parallel()
 	requireChromium(t)
 	w := newServedWorld(t, "-seed", "2")
-	target, err := url.Parse(w.base)
-	w.must(err)
-	var down atomic.Bool
-	forward := httputil.NewSingleHostReverseProxy(target)
-	proxy := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if down.Load() {
-			panic(http.ErrAbortHandler)
-		}
-		forward.ServeHTTP(rw, r)
-	}))
-	t.Cleanup(func() { stop(proxy) })
-	b := open(t, proxy.URL+"/_sim/")
+	b, interrupt := openInterruptible(w, "")
 	b.verdict("Which cluster")
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.until(warns + ` && document.querySelector('#pause').innerText === 'Pause'`)
-
-	down.Store(true)
-	proxy.CloseClientConnections()
-	b.sees("Connection lost")
-	w.post("reset", "{}")
-	down.Store(false)
-	b.lacks("Connection lost")
+	interrupt(func() { w.post("reset", "{}") })
 	b.wantText(`String(`+warns+`)`, "true")
 }
 

@@ -91,7 +91,7 @@ function Loaded({ name, faults, variables: names, resumed }) {
     ['Clock', `The clock was set to the saved time.${resumed ? ' It was paused, and the load resumed it.' : ''}`],
     ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
   ];
-  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'The load changed IDs that your clients use, but kept their credentials.' : 'The load kept the IDs and credentials that your clients use.'}</p>
+  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'The load changed values that your clients use. Their old credentials remain valid.' : 'The load kept the IDs and credentials that your clients use.'}</p>
     ${names.length > 0 && html`<${CopyEnvironment}/>`}
     <section><ul class="todo">${effects.map(([title, text]) => html`<li key=${title} class="one"><span><b>${title}</b><span class="soft">${text}</span></span></li>`)}</ul></section>`;
 }
