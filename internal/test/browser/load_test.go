@@ -34,7 +34,7 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	b.eval(`window.report`, &report)
 	for _, want := range []string{
 		"The file kept these active: Reads are stale; All virtual networks are full; The next acceptance will fail.",
-		"copy the variables again", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
+		"The load changed these variables", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
 	} {
 		if !strings.Contains(report, want) {
 			t.Fatalf("%q is missing in\n%s", want, report)
