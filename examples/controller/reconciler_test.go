@@ -149,6 +149,7 @@ func TestFinalizerReturnsAfterAReplace(t *testing.T) {
 		go func() { stopped <- manager.Start(ctx) }()
 		defer func() { cancel(); check(t, <-stopped); time.Sleep(time.Hour) }()
 		time.Sleep(time.Minute)
+		synctest.Wait() // the fake informer has no lock around its handlers
 
 		object := o.create("11111111-0000")
 		key := client.ObjectKeyFromObject(object)
