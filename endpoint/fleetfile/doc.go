@@ -5,6 +5,7 @@
 // Call [Read], then [NewPlan], then [Plan.Apply]. The package reads no environment variables or profiles,
 // so every entry needs a cluster and a subnet, set either in the entry or in the file's defaults. The fleet command
 // also requires a resource group. If that command gets a value from a flag, set the value in [File].Defaults.
+// Unlike a flag, a default does not limit deletions, so also give each environment its own [File].Name.
 //
 // Deletions follow these rules:
 //

@@ -60,13 +60,14 @@ func (m *omissions) add(field, term string) {
 
 // rejection returns nil if nothing is omitted. The remedy must suggest no value, because a stated value is taken
 // literally. It offers flags first, because a field would point every environment of a shared file to one place.
+// Go has no flags that limit a deletion, so its remedy also asks for a separate fleet name.
 func (m *omissions) rejection(subject string, place failure.Advice) error {
 	if len(m.fields) == 0 {
 		return nil
 	}
 	found := subject + " lacks " + strings.Join(m.fields, ", ") + "; profiles and environment variables do not apply to a fleet"
 	return problem.Invalid("check settings", found,
-		"if the file serves several environments, give each run its own "+failure.Advice(strings.Join(m.terms, ", "))+
+		"if the file serves several environments, give each run its own [{File.Name}, ]"+failure.Advice(strings.Join(m.terms, ", "))+
 			". Otherwise, add the fields to "+place+". For existing endpoints, copy the values from {Export}, "+
 			"because other values create or delete other endpoints. Then check that {NewPlan} shows no unexpected change")
 }
