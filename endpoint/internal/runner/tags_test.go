@@ -3,11 +3,13 @@ package runner_test
 import (
 	"errors"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
@@ -83,6 +85,40 @@ func TestUpdateTagsOfAnotherEndpoint(t *testing.T) {
 			t.Errorf("error %v after %d writes, want ErrMismatch and none", err, w.Writes(from))
 		}
 	})
+}
+
+// The ownership check and the update each read the endpoint. Only the update's read is written back.
+func TestUpdateTagsRequiresTheCheckedOwner(t *testing.T) {
+	t.Parallel()
+	for name, shown := range map[string]string{"no tags": `"tags":{}`, "another owner": `"tags":{"tidbprivatelink-fleet":"portal/b"}`} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				w := fixture.New(t, fixture.Options{})
+				w.Spec.Owner, w.Spec.Tags = "portal/a", map[string]string{"team": "sales", "cost": "17"}
+				w.Connect(t)
+				want, reads := w.Tags(t), 0
+				secondRead := func(r *http.Request) bool {
+					if r.Method != http.MethodGet || !strings.EqualFold(r.URL.Path, w.Spec.ID().String()) {
+						return false
+					}
+					reads++
+					return reads == 2
+				}
+				w.UseTransport(t, fixture.TransportFunc(w.Sim.Do).Divert(secondRead, func(r *http.Request) (*http.Response, error) {
+					response, err := w.Sim.Do(r)
+					fixture.Check(t, err)
+					return fixture.EditBody(response, func(body string) string { return regexp.MustCompile(`"tags":\s*\{[^}]*\}`).ReplaceAllString(body, shown) })
+				}), w.Sim.Account().APIKey, policy.RetryOptions{})
+
+				w.Spec.UpdateTags, w.Spec.Tags, want["team"] = true, map[string]string{"team": "finance"}, "finance"
+				w.Connect(t)
+				if diff := cmp.Diff(want, w.Tags(t)); diff != "" {
+					t.Errorf("tags (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
 }
 
 func TestUpdateTagsFails(t *testing.T) {
