@@ -135,7 +135,7 @@ func TestSaveNeedsARecord(t *testing.T) {
 func TestLoadRefuses(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"":                              "not a saved state: the file is empty: pass the output of Simulator.Save",
+		"":                              "not a saved state: the file is empty: use a complete file that the simulator has saved",
 		"[]":                            "not a saved state",
 		"{}":                            "format",
 		`{"Format":"other"}`:            "format",

@@ -78,7 +78,7 @@ func TestResetWarningStaysUntilItIsDismissed(t *testing.T) {
 	b.verdict("Which cluster")
 	b.loadFile([]byte("{}"))
 	b.sees("Could not load saved.json.")
-	b.wantText(`document.querySelector('.message').innerText.split('. ').at(-1)`, "Choose a file that Save has downloaded.")
+	b.wantText(`document.querySelector('.message').innerText.split(': ').at(-1)`, "use a complete file that the simulator has saved.")
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.verdict("Loaded saved.json")
 	b.lacks("Could not load")
@@ -180,7 +180,7 @@ func TestLoadErrorBelongsToItsFile(t *testing.T) {
 		b.lacks("Could not load")
 		b.click("Replace state")
 		b.until(inlineError)
-		b.wantText(inlineError, "Could not load saved.json. Invalid state file: "+cause+". Choose a file that Save has downloaded.")
+		b.wantText(inlineError, "Could not load saved.json. Invalid state file: "+cause+": use a complete file that the simulator has saved.")
 	}
 	b.review("load-error")
 }

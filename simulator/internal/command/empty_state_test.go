@@ -8,7 +8,7 @@ import (
 func TestOnlyAnEmptyStateFileIsCalledEmpty(t *testing.T) {
 	t.Parallel()
 	const empty = "the state file is empty; to start with a new state, pass a path that does not exist yet"
-	const truncated = "simulator: load: not a saved state: unexpected end of JSON input: pass the output of Simulator.Save or GET /_sim/state"
+	const truncated = "simulator: load: not a saved state: unexpected end of JSON input: use a complete file that the simulator has saved"
 	for text, cause := range map[string]string{"": empty, " \r\n": empty, "{": truncated} {
 		file := writeScenario(t, text)
 		err := run(t.Context(), "privatelinksim", Options{}, []string{"-state", file}, io.Discard, io.Discard)

@@ -56,8 +56,8 @@ async function replaceState(request) {
   return { variables: names, resumed: Boolean(wasPaused && !clock.paused) };
 }
 
-/** loadError words an error for a user of the Save button, instead of a caller of the API. @param {unknown} e */
-const loadError = (e) => messageOf(e).replace(/ \(expected the output of .*?\): simulator: load(: not a saved state)?/, '').replace(/: pass the .*output of .*/, '. Choose a file that Save has downloaded.');
+/** loadError returns the message without the name of the Go function. @param {unknown} e */
+const loadError = (e) => messageOf(e).replace(/: simulator: load(: not a saved state)?/, '');
 
 /** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
 async function load(file, show) {
