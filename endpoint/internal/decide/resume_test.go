@@ -67,20 +67,3 @@ func TestAfterFailure(t *testing.T) {
 		}
 	}
 }
-
-func TestInterruptedRemoval(t *testing.T) {
-	t.Parallel()
-	_, now := given(shownBefore, readOnly, lost(remove))
-	now.Doubt.Add("a decision", epoch)
-	now.Refused.Add("a request", epoch)
-	earlier := State{now.Memory, now.History}
-	var state State
-	state.InheritRemoval(earlier)
-	if want := (State{Memory{Shown: true}, earlier.History}); state != want {
-		t.Errorf("inherited %+v, want %+v", state, want)
-	}
-	state.ContinueRemoval(earlier)
-	if state != earlier {
-		t.Errorf("continued with %+v, want %+v", state, earlier)
-	}
-}

@@ -58,7 +58,8 @@ func (t Timing) retryFor(m Memory) time.Duration {
 	if errs.NameTaken(m.Refused.Err) {
 		return max(t.Clock.Real(nameHeld), t.ConfirmAfter)
 	}
-	if m.Begun.Create && m.Refused.Conclusion == string(model.ActionAccept) && errs.Declined(m.Refused.Err) {
+	isNew := m.Begun.Create || m.MayHaveCreated
+	if isNew && m.Refused.Conclusion == string(model.ActionAccept) && errs.Declined(m.Refused.Err) {
 		return t.duration(discoveryWait) // how TiDB Cloud rejects an endpoint that it has not discovered is not documented
 	}
 	return t.ConfirmAfter

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 )
 
@@ -23,7 +24,7 @@ type storedAttempt struct {
 	followed time.Time // when the client last knew that no later attempt was sent
 }
 
-// put stores an endpoint's attempt. It drops those that no run has continued for [resumeWithin].
+// put stores an endpoint's attempt. It drops those that no run has continued for [decide.ResumeWithin].
 func (s *attemptStore) put(key string, a storedAttempt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,7 +32,7 @@ func (s *attemptStore) put(key string, a storedAttempt) {
 		s.last = map[string]storedAttempt{}
 	}
 	if s.last[key] = a; len(s.last) >= s.sweepAt {
-		maps.DeleteFunc(s.last, func(_ string, a storedAttempt) bool { return time.Since(a.followed) >= resumeWithin })
+		maps.DeleteFunc(s.last, func(_ string, a storedAttempt) bool { return time.Since(a.followed) >= decide.ResumeWithin })
 		s.sweepAt = 2 * len(s.last) // keeps the total cost linear
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 )
 
 func TestAttemptStoreDropsOnlyAbandonedAttempts(t *testing.T) {
@@ -18,7 +20,7 @@ func TestAttemptStoreDropsOnlyAbandonedAttempts(t *testing.T) {
 			}
 		}
 		put("abandoned", abandoned)
-		time.Sleep(resumeWithin)
+		time.Sleep(decide.ResumeWithin)
 		put("current", current)
 		if len(store.last) != current || store.take("current0").attempt == nil {
 			t.Errorf("got %d attempts, want the %d current ones", len(store.last), current)

@@ -12,12 +12,9 @@ import (
 	"github.com/tidb-azure/tidbprivatelink/privatelink"
 )
 
-// finishCreation is [Run.finish] for CreateEndpoint. Confirming an endpoint that a hurried call would return is
+// finishCreation is [Run.proceed] for CreateEndpoint. Confirming an endpoint that a hurried call would return is
 // optional. It may take half of the remaining time, and if it fails, the call returns that endpoint too.
 func (r *Run) finishCreation(ctx context.Context) error {
-	if err := r.choose(); err != nil {
-		return err
-	}
 	limited, cancel := pipeline.Share(ctx, 2)
 	defer cancel()
 	for confirming := r.reusable(); confirming && r.state.Action != model.ActionNone; {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/decide"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/errs"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/model"
 	"github.com/tidb-azure/tidbprivatelink/internal/plumbing/failure"
@@ -18,6 +19,9 @@ type unseenSubnet struct {
 	unanswered bool  // the last read got no usable response
 	retried    bool  // a transient failure has kept Azure from deciding
 	decided    bool  // a creation has failed, so the reads count
+
+	// earlier is the confirmation that the run has inherited. It counts once the run's own creation has failed.
+	earlier decide.Doubt
 }
 
 // decisionTimeout limits the creation in a subnet that seems to be missing, so that a typo is reported within
@@ -67,6 +71,7 @@ func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 		r.subnet.retried = true
 		return r.createRefused(ctx, err)
 	}
+	r.state.Doubt = r.subnet.earlier
 	r.subnet, r.notFound = unseenSubnet{decided: true}, missing // the run confirms it like any missing resource
 	r.state.AllowRetry(model.ActionCreateEndpoint)
 	return nil

@@ -305,9 +305,9 @@ func TestTimeoutMentionsFailFastOnlyIfItHelps(t *testing.T) {
 		failFast bool
 		remedy   string
 	}{
-		{"Failed", false, "more than 2m0s for the confirmation, or set ClientOptions.FailFast to get this error within seconds"},
-		{"Failed", true, "more than 10s for the confirmation"},
-		{deletedInAzure, false, "more than 2m0s for the confirmation"},
+		{"Failed", false, "more than 2m0s for the confirmation, or call again with the same client, or set ClientOptions.FailFast to get this error within seconds"},
+		{"Failed", true, "more than 10s for the confirmation, or call again with the same client"},
+		{deletedInAzure, false, "more than 2m0s for the confirmation, or call again with the same client"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newTimed(t, test.state, test.failFast)
