@@ -87,16 +87,30 @@ func TestUpdateTagsOfAnotherEndpoint(t *testing.T) {
 	})
 }
 
-// The ownership check and the update each read the endpoint. Only the update's read is written back.
-func TestUpdateTagsRequiresTheCheckedOwner(t *testing.T) {
+// The ownership check and the write each read the endpoint. Only the second read is written back.
+func TestWritesRequireTheCheckedOwner(t *testing.T) {
 	t.Parallel()
-	for name, shown := range map[string]string{"no tags": `"tags":{}`, "another owner": `"tags":{"tidbprivatelink-fleet":"portal/b"}`} {
+	for name, test := range map[string]struct {
+		shown  string
+		repair bool
+	}{
+		"no tags":       {shown: `"tags":{}`},
+		"another owner": {shown: `"tags":{"tidbprivatelink-fleet":"portal/b"}`},
+		"repair":        {shown: `"tags":{}`, repair: true},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := fixture.New(t, fixture.Options{})
 				w.Spec.Owner, w.Spec.Tags = "portal/a", map[string]string{"team": "sales", "cost": "17"}
-				w.Connect(t)
+				var first error
+				if test.repair {
+					first = endpoint.ErrFailed
+					fixture.Check(t, w.Sim.FailNextOperation(w.Spec.ID().String(), "no capacity"))
+				}
+				if _, err := w.Client.Connect(t.Context(), w.Spec, nil); !errors.Is(err, first) {
+					t.Fatalf("error %v, want %v", err, first)
+				}
 				want, reads := w.Tags(t), 0
 				secondRead := func(r *http.Request) bool {
 					if r.Method != http.MethodGet || !strings.EqualFold(r.URL.Path, w.Spec.ID().String()) {
@@ -108,7 +122,7 @@ func TestUpdateTagsRequiresTheCheckedOwner(t *testing.T) {
 				w.UseTransport(t, fixture.TransportFunc(w.Sim.Do).Divert(secondRead, func(r *http.Request) (*http.Response, error) {
 					response, err := w.Sim.Do(r)
 					fixture.Check(t, err)
-					return fixture.EditBody(response, func(body string) string { return regexp.MustCompile(`"tags":\s*\{[^}]*\}`).ReplaceAllString(body, shown) })
+					return fixture.EditBody(response, func(body string) string { return tagsField.ReplaceAllString(body, test.shown) })
 				}), w.Sim.Account().APIKey, policy.RetryOptions{})
 
 				w.Spec.UpdateTags, w.Spec.Tags, want["team"] = true, map[string]string{"team": "finance"}, "finance"
@@ -120,6 +134,8 @@ func TestUpdateTagsRequiresTheCheckedOwner(t *testing.T) {
 		})
 	}
 }
+
+var tagsField = regexp.MustCompile(`"tags":\s*\{[^}]*\}`)
 
 func TestUpdateTagsFails(t *testing.T) {
 	t.Parallel()

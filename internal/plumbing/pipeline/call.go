@@ -22,6 +22,9 @@ type Call struct {
 	// SendBy is the time after which no request is started. Unlike the deadline of a context, it does not
 	// interrupt a request that has been sent.
 	SendBy time.Time
+	// RepairIfTags must accept the tags of the read that the repair of a private endpoint writes back, or else
+	// the write is not sent. nil accepts any tags.
+	RepairIfTags func(tags map[string]string) bool
 	// OnPause is called once for each pause that a cloud requests. The outermost call that sets it also
 	// starts the history that its nested calls share.
 	OnPause func(Pause)
@@ -77,6 +80,9 @@ func With(ctx context.Context, part Call) context.Context {
 	}
 	if part.Cache != nil {
 		c.Cache = part.Cache
+	}
+	if part.RepairIfTags != nil {
+		c.RepairIfTags = part.RepairIfTags
 	}
 	c.YieldPauses = c.YieldPauses || part.YieldPauses && !c.Once
 	c.Once = c.Once || part.Once
