@@ -29,7 +29,7 @@ func (g Goal) Request() Request { return Request{g.purpose, g.address, g.noWait}
 type Unfinished struct {
 	state                          State
 	networkInterface, registration string        // the IDs in the last read
-	retryFor                       time.Duration // how long the failed change is retried
+	retryFor                       time.Duration // how long a call needs to finish the retries
 	stopped, due                   time.Time     // when the call ended, and when it would have read again
 }
 
@@ -38,6 +38,9 @@ func (s State) Leave(g Goal, t Timing, last model.EndpointSnapshot, now time.Tim
 	left := Unfinished{
 		networkInterface: last.NetworkInterfaceID, registration: last.Connection.ID,
 		retryFor: t.retryFor(s.Memory), stopped: now, due: now.Add(pause),
+	}
+	if left.retryFor > t.ConfirmAfter {
+		left.retryFor += s.Refused.RetryPause(t, now) // such retries have a fixed interval, so the last may come that much early
 	}
 	if !g.Removes() {
 		// An interrupted change may have succeeded, and stale reads must then get their full time.

@@ -20,9 +20,11 @@ type handler struct {
 	found *endpoint.Endpoint // by the last lookup that has succeeded
 }
 
+const usualLatency = 70 * time.Millisecond
+
 // newHandler returns clouds whose endpoint has had the given state for longer than any read lags.
-func newHandler(t *testing.T, state simulator.EndpointState) *handler {
-	options := &endpointtest.Options{EndpointState: state, Simulator: simulator.Options{Record: true, Latency: 70 * time.Millisecond}}
+func newHandler(t *testing.T, state simulator.EndpointState, latency time.Duration) *handler {
+	options := &endpointtest.Options{EndpointState: state, Simulator: simulator.Options{Record: true, Latency: latency}}
 	h := &handler{T: t, Clouds: fixture.ForTest(t, options)}
 	time.Sleep(3 * time.Minute)
 	return h

@@ -24,8 +24,8 @@ type ordinarySituation struct {
 	needsLongCall []string
 }
 
-func (s ordinarySituation) begin(t *testing.T) *handler {
-	h := newHandler(t, s.state)
+func (s ordinarySituation) begin(t *testing.T, latency time.Duration) *handler {
+	h := newHandler(t, s.state, latency)
 	if s.prepare != nil {
 		s.prepare(h)
 	}
@@ -56,8 +56,12 @@ func ordinarySituations() map[string]ordinarySituation {
 		"new cluster": {prepare: func(h *handler) {
 			h.Spec.NodeGroup = endpoint.NodeGroupID{Cluster: h.Simulator.AddCluster(simulator.Cluster{JustCreated: true}).ClusterID}
 		}},
-		"declined":       {state: discovered, prepare: func(h *handler) { h.failRegistrations(http.StatusBadRequest, time.Hour) }, needsLongCall: reject},
-		"outage":         {state: discovered, prepare: func(h *handler) { h.failRegistrations(http.StatusServiceUnavailable, time.Hour) }, needsLongCall: reject},
+		"declined": {state: discovered, prepare: func(h *handler) { h.failRegistrations(http.StatusBadRequest, time.Hour) }, needsLongCall: reject},
+		"outage":   {state: discovered, prepare: func(h *handler) { h.failRegistrations(http.StatusServiceUnavailable, time.Hour) }, needsLongCall: reject},
+		"held name": {state: discovered, prepare: func(h *handler) {
+			h.Simulator.HoldEndpointNames(5 * time.Hour)
+			h.deleteInAzure()
+		}},
 		"slow discovery": {prepare: func(h *handler) { h.failRegistrations(http.StatusBadRequest, 5*time.Minute) }},
 		"failing creation": {prepare: func(h *handler) {
 			h.check(h.Simulator.InjectFault(simulator.Fault{Method: http.MethodPut, Path: "privateEndpoints/*", Later: true, Times: -1, MayMiss: true}))
@@ -67,7 +71,7 @@ func ordinarySituations() map[string]ordinarySituation {
 
 func TestRepeatedCallsEndLikeOneLongCall(t *testing.T) {
 	t.Parallel()
-	const limit = 15 * time.Minute
+	const limit = 40 * time.Minute
 	cases := testsize.Matrix(t, 40)
 	for situationName, situation := range ordinarySituations() {
 		for callName, call := range blockingCalls {
@@ -77,11 +81,11 @@ func TestRepeatedCallsEndLikeOneLongCall(t *testing.T) {
 					var want endpoint.Code
 					var wantClouds string
 					synctest.Test(t, func(t *testing.T) {
-						h := situation.begin(t)
+						h := situation.begin(t, usualLatency)
 						want, wantClouds = endpoint.CodeOf(h.once(time.Hour, call)), h.settled()
 					})
 					synctest.Test(t, func(t *testing.T) {
-						h := situation.begin(t)
+						h := situation.begin(t, usualLatency)
 						switch {
 						case slices.Contains(situation.needsLongCall, callName):
 							before := h.settled()
@@ -98,6 +102,29 @@ func TestRepeatedCallsEndLikeOneLongCall(t *testing.T) {
 						if got := h.settled(); got != wantClouds {
 							t.Errorf("the clouds have %q, want %q", got, wantClouds)
 						}
+					})
+				})
+			}
+		}
+	}
+	cases.Run()
+}
+
+// With slow responses, the deadline falls on other requests, and between other retries.
+func TestRepeatedCallsWithSlowResponses(t *testing.T) {
+	t.Parallel()
+	cases, situations := testsize.Matrix(t, 20), ordinarySituations()
+	for name, want := range map[string]endpoint.Code{
+		"slow discovery": "", "missing subnet": endpoint.CodeNotFound, "declined": endpoint.CodeInvalidArgument, "taken name": endpoint.CodeMismatch,
+	} {
+		for _, milliseconds := range []time.Duration{400, 500, 600, 700} {
+			for _, seconds := range []time.Duration{10, 15, 20, 30, 37} {
+				latency, timeout := milliseconds*time.Millisecond, seconds*time.Second
+				cases.Add(fmt.Sprint(name, "/", latency, "/", timeout), func(t *testing.T) {
+					t.Parallel()
+					synctest.Test(t, func(t *testing.T) {
+						h := situations[name].begin(t, latency)
+						h.wantCode(h.repeat(timeout, 20*time.Minute, blockingCalls["Connect"]), want)
 					})
 				})
 			}
@@ -162,7 +189,7 @@ func TestRepeatedCallsOutlastReadLag(t *testing.T) {
 				cases.Add(fmt.Sprint(name, "/lag ", lag, "/", timeout), func(t *testing.T) {
 					t.Parallel()
 					synctest.Test(t, func(t *testing.T) {
-						h := test.before.begin(t)
+						h := test.before.begin(t, usualLatency)
 						h.lag(lag)
 						if test.change != nil {
 							test.change(h)

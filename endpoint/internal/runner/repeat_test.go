@@ -18,7 +18,7 @@ import (
 // withHandler runs a test in a bubble, with an endpoint in the given state.
 func withHandler(t *testing.T, state simulator.EndpointState, test func(*handler)) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) { test(newHandler(t, state)) })
+	synctest.Test(t, func(t *testing.T) { test(newHandler(t, state, usualLatency)) })
 }
 
 // wantResultAfter repeats a call, and checks its result and that it took a confirmation, and little more.
@@ -127,6 +127,25 @@ func TestInterruptedChangeRestartsTheRetries(t *testing.T) {
 	})
 }
 
+// The context ends between Azure's rejection and the read that explains it.
+func TestUnexplainedRejectionIsNoResult(t *testing.T) {
+	withHandler(t, "", func(h *handler) {
+		h.Spec.SubnetID.Name = "typo"
+		ctx, cancel := context.WithCancel(h.Context())
+		options := h.EndpointOptions
+		options.Transport = fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
+			if r.Method == http.MethodPut {
+				defer cancel()
+			}
+			return h.Simulator.Do(r.WithContext(h.Context()))
+		})
+		client, err := endpoint.NewClientWithCredentials(h.AzureCredential, h.TiDBCredential, &options)
+		h.check(err)
+		_, err = client.Connect(ctx, h.Spec, nil)
+		h.wantCode(err, endpoint.CodeCanceled)
+	})
+}
+
 // Callers do not restart each other, whether their specs are equal or only have the same name.
 func TestOverlappingCallersReachTheirResults(t *testing.T) {
 	t.Parallel()
@@ -154,7 +173,6 @@ func TestOverlappingCallersReachTheirResults(t *testing.T) {
 	}
 }
 
-// One client's calls for equal endpoints at two clusters give different results.
 func TestCallsForAnotherClusterShareNothing(t *testing.T) {
 	withHandler(t, simulator.EndpointStateDiscovered, func(h *handler) {
 		h.failRegistrations(http.StatusBadRequest, time.Hour)

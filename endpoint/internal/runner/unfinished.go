@@ -26,8 +26,8 @@ func (r *Run) continueEarlier(ctx context.Context, hurried bool) {
 	r.subnet.earlier = r.state.Doubt
 }
 
-// leaveUnfinished stores the progress of a blocking run that was interrupted. Any other end discards the stored
-// progress, so that a stale read cannot repeat an error whose cause the caller has fixed.
+// leaveUnfinished stores the progress of a blocking run that was interrupted. A run that has reached a result discards
+// the stored progress, so that a stale read cannot repeat an error whose cause the caller has fixed.
 func (r *Run) leaveUnfinished(interrupted bool) {
 	store := r.client.unfinished.Load()
 	if interrupted {

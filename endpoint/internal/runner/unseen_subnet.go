@@ -49,7 +49,10 @@ func (s unseenSubnet) limitDecision(ctx context.Context) (context.Context, conte
 // It returns what the check would have returned, because Azure's error does not tell a typo from a wrong region.
 func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 	missing := r.subnet.missing
+	unchecked := missing != nil || r.subnet.unanswered
 	switch {
+	case ctx.Err() != nil && unchecked && errs.RejectedContent(err):
+		return r.interruption(ctx, nil) // without the check, the rejection is no result
 	case ctx.Err() != nil:
 		return r.createRefused(ctx, err)
 	case errs.Throttled(err):
@@ -71,7 +74,7 @@ func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 		r.subnet.retried = true
 		return r.createRefused(ctx, err)
 	}
-	r.state.Doubt = r.subnet.earlier
+	r.state.Doubt, r.outcome.Looked = r.subnet.earlier, true // a short call may have no time for another read
 	r.subnet, r.notFound = unseenSubnet{decided: true}, missing // the run confirms it like any missing resource
 	r.state.AllowRetry(model.ActionCreateEndpoint)
 	return nil
