@@ -54,7 +54,7 @@ func TestRemediesForANamesake(t *testing.T) {
 		pruned, deleted []string // the resource groups that keep an endpoint
 	}{
 		"another environment": {
-			text: "give this environment its own name in File.Name, list all of its endpoints, and apply the file with PlanOptions.AdoptFrom shop",
+			text: "give this environment its own name (File.Name), list all of its endpoints, and apply the file with PlanOptions.AdoptFrom shop",
 			follow: func(f fixture, staging, _ *fleetfile.File) {
 				staging.Name = "shop-staging"
 				f.apply(staging, fleetfile.PlanOptions{AdoptFrom: "shop"})

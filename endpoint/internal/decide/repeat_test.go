@@ -21,6 +21,9 @@ func TestContinueRemoval(t *testing.T) {
 	earlier := State{now.Memory, now.History}
 	knowledge, doubted := State{Memory{Shown: true}, earlier.History}, earlier
 	doubted.DeletionInDoubt = true
+	if !Disconnecting().Shares(counted(model.ActionDeleteEndpoint.String(), 0), model.Spec{}, now) {
+		t.Error("removals do not share the confirmation of a deletion")
+	}
 	for name, test := range map[string]struct {
 		hurried bool
 		idle    time.Duration
@@ -91,11 +94,12 @@ func TestLeaveStoresOnlyProgress(t *testing.T) {
 		now  Memory
 		want bool
 	}{
-		"wait":               {Connecting(), Memory{Started: true, Action: model.ActionWaitUntilActive}, false},
-		"retries":            {Accepting(), rejected(failure.ErrTemporary), true},
-		"awaited error":      {Accepting(), rejected(failure.CodeNotReady), false},
-		"interrupted change": {Accepting(), Memory{Action: model.ActionAccept, Refused: Doubt{Looks: 1}}, false},
-		"removal":            {Disconnecting(), Memory{Action: model.ActionDeleteEndpoint}, true},
+		"wait":                 {Connecting(), Memory{Started: true, Action: model.ActionWaitUntilActive}, false},
+		"retries":              {Accepting(), rejected(failure.ErrTemporary), true},
+		"awaited error":        {Accepting(), rejected(failure.CodeNotReady), false},
+		"interrupted change":   {Accepting(), Memory{Action: model.ActionAccept, Refused: Doubt{Looks: 1}}, false},
+		"removal":              {Disconnecting(), Memory{}, true},
+		"interrupted deletion": {Disconnecting(), Memory{Action: model.ActionDeleteEndpoint}, true},
 	} {
 		if _, got := (State{Memory: test.now}).Leave(test.goal, defaults, model.EndpointSnapshot{}, epoch, 0); got != test.want {
 			t.Errorf("%s: has progress: %t, want %t", name, got, test.want)

@@ -117,7 +117,7 @@ func TestRepeatedCallsWithSlowResponses(t *testing.T) {
 	for name, want := range map[string]endpoint.Code{
 		"slow discovery": "", "missing subnet": endpoint.CodeNotFound, "declined": endpoint.CodeInvalidArgument, "taken name": endpoint.CodeMismatch,
 	} {
-		for _, milliseconds := range []time.Duration{400, 500, 600, 700} {
+		for _, milliseconds := range []time.Duration{400, 600, 700, 900} {
 			for _, seconds := range []time.Duration{10, 15, 20, 30, 37} {
 				latency, timeout := milliseconds*time.Millisecond, seconds*time.Second
 				cases.Add(fmt.Sprint(name, "/", latency, "/", timeout), func(t *testing.T) {

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+
 	"github.com/tidb-azure/tidbprivatelink/endpoint"
 	"github.com/tidb-azure/tidbprivatelink/endpoint/internal/test/fixture"
 	"github.com/tidb-azure/tidbprivatelink/simulator"
@@ -127,18 +129,23 @@ func TestInterruptedChangeRestartsTheRetries(t *testing.T) {
 	})
 }
 
+// afterPut is a policy that calls its function once a PUT has its response.
+type afterPut func()
+
+func (f afterPut) Do(r *policy.Request) (*http.Response, error) {
+	if r.Raw().Method == http.MethodPut {
+		defer f()
+	}
+	return r.Next()
+}
+
 // The context ends between Azure's rejection and the read that explains it.
 func TestUnexplainedRejectionIsNoResult(t *testing.T) {
 	withHandler(t, "", func(h *handler) {
 		h.Spec.SubnetID.Name = "typo"
 		ctx, cancel := context.WithCancel(h.Context())
 		options := h.EndpointOptions
-		options.Transport = fixture.TransportFunc(func(r *http.Request) (*http.Response, error) {
-			if r.Method == http.MethodPut {
-				defer cancel()
-			}
-			return h.Simulator.Do(r.WithContext(h.Context()))
-		})
+		options.PerCallPolicies = append(options.PerCallPolicies, afterPut(cancel))
 		client, err := endpoint.NewClientWithCredentials(h.AzureCredential, h.TiDBCredential, &options)
 		h.check(err)
 		_, err = client.Connect(ctx, h.Spec, nil)
@@ -192,6 +199,11 @@ func TestFailedCreationIsRepairedAsAdvised(t *testing.T) {
 		const want = "Azure failed to provision the private endpoint; repeat the creation request to repair the private endpoint; Client.Connect does this"
 		if !strings.HasSuffix(fmt.Sprint(err), want) {
 			h.Errorf("got %v, want %q", err, want)
+		}
+		scope := endpoint.AuditScope{SubscriptionIDs: []string{h.Spec.SubnetID.SubscriptionID}, ClusterIDs: []string{h.Spec.NodeGroup.Cluster}}
+		audit, err := h.Client.Audit(h.Context(), scope, nil)
+		if err != nil || len(audit.Findings) != 1 || audit.Findings[0].Found != got.Reason {
+			h.Errorf("got %+v and %v, want one finding with the reason %q", audit, err, got.Reason)
 		}
 		h.check(h.repeat(10*time.Second, 10*time.Minute, blockingCalls["Connect"]))
 		h.Simulator.Journal().AssertWrites(h, "PUT privateEndpoints/tidb", "PUT privateEndpoints/tidb", "POST privateEndpointConnections")
