@@ -137,7 +137,7 @@ func TestDeletionKeepsARecreatedEndpoint(t *testing.T) {
 			w.settle()
 			release()
 			b.wantRemaining(w, "b")
-			b.sees("Could not delete b\nIt was accepted or re-created after you selected it.")
+			b.sees("Could not delete b\nAnother endpoint now has its name.")
 			b.quiet()
 		})
 	}

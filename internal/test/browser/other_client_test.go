@@ -65,6 +65,51 @@ func TestAnotherClientIsFaster(t *testing.T) {
 	}
 }
 
+// TestRepeatedRequestLeavesANamesakeAlone replaces the endpoint between two attempts of a request. The page
+// itself throttles the first attempt, so that the test decides when the second can begin.
+func TestRepeatedRequestLeavesANamesakeAlone(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		method  string
+		buttons []string
+	}{
+		"accept":    {"POST", []string{"Accept…", "Accept pe"}},
+		"repair":    {"POST", []string{"pe", "Repair and accept"}},
+		"wizard":    {"POST", []string{"pe", "Verify and accept", "Accept endpoint"}},
+		"delete":    {"DELETE", []string{"pe", "Delete…", "Delete pe"}},
+		"re-create": {"DELETE", []string{"Select pe", "Re-create…", "Re-create pe"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, &simulator.Options{Clock: simulator.Speed(60), Seed: 1}) // the wizard tries again only if the clock runs
+			if name == "repair" {
+				w.command("FailNextOperation", "resourceId", w.endpointID("pe"))
+			}
+			w.create("pe", w.cluster.ServiceID)
+			w.settle()
+			b := open(t, w.page(""))
+			b.eval(`window.real = fetch, void (window.fetch = (url, init) => {
+				if (window.release || !init?.body?.includes('"`+test.method+`"') || init.body.includes('validateOnly')) return real(url, init);
+				return new Promise(done => { window.release = () => done(Response.json({status: 429, body: {}})); });
+			})`, nil)
+			for _, button := range test.buttons {
+				b.click(button)
+			}
+			b.settleUntil(w, `window.release`)
+			w.deletes("pe")
+			w.settle()
+			w.create("pe", w.cluster.ServiceID) // equal settings do not make it the job's
+			w.settle()
+			b.eval(`release()`, nil)
+			b.until(`document.querySelector('.message.bad') || ` + rowStates + ` === 'Active'`)
+			b.wantText(`document.querySelector('.message').innerText.split('. ').at(-1)`, "Another endpoint now has its name.")
+			if got := w.status("pe"); got != "DISCOVERED" {
+				t.Errorf("the registration is %q, want DISCOVERED", got)
+			}
+		})
+	}
+}
+
 // TestRecreationContinuesWithAnotherTabsEndpoint hides from the tab that the old endpoint was ever missing.
 func TestRecreationContinuesWithAnotherTabsEndpoint(t *testing.T) {
 	t.Parallel()

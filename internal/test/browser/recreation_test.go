@@ -353,7 +353,8 @@ func TestRepairLeavesAnotherClientsWorkAlone(t *testing.T) {
 		message string
 	}{
 		"repaired": {func(w *world) { w.create("pe", w.cluster.ServiceID) }, "Repaired pe."},
-		"replaced": {func(w *world) { w.deletes("pe"); w.settle(); fail(w) }, "It was deleted or re-created after you selected it."},
+		"deleted":  {func(w *world) { w.deletes("pe") }, "The endpoint no longer exists."},
+		"replaced": {func(w *world) { w.deletes("pe"); w.settle(); fail(w) }, "Another endpoint now has its name."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,5 +1,6 @@
 // Accepting an endpoint, and advancing the clock.
-import { call, command, Refusal, send } from './api.js';
+import { call, command, Refusal } from './api.js';
+import { sendFor } from './identity.js';
 import { reread, say, store } from './store.js';
 import { find } from './rows.js';
 
@@ -27,10 +28,11 @@ export async function skip(done) {
   }
 }
 
-/** accept registers an endpoint in TiDB Cloud, by default with its Azure IP address. @param {Row} r @param {string} [address] */
-export async function accept(r, address = r.address) {
+/** accept registers an endpoint in TiDB Cloud with its Azure IP address. @param {Row} r */
+export async function accept(r) {
   if (!r.cluster || !r.group) throw new Refusal(`${r.name} does not point to a TiDB Cloud cluster.`);
-  const request = patiently(() => send('POST', registrations({ clusterId: r.cluster?.id || '', nodeGroupId: r.group?.id || '' }), { endpointId: r.id, privateIpAddress: address }));
+  const path = registrations({ clusterId: r.cluster.id, nodeGroupId: r.group.id });
+  const request = patiently(() => sendFor({ id: r.id, key: r.key, original: r }, 'POST', path, { endpointId: r.id, privateIpAddress: r.address }));
   await confirmed(request, () => ['PENDING', 'ACTIVE'].includes(find(r.key)?.here?.state || ''));
 }
 

@@ -1,7 +1,8 @@
 // The steps of a job, which deletes, re-creates, repairs or accepts one endpoint.
 import { registrations } from './actions.js';
-import { azurePath, call, look, Refusal, send } from './api.js';
-import { creationTimeOf, definitionOf, nameTaken, ownDefinition, recognizeEndpoint } from './definitions.js';
+import { azurePath, call, look, Refusal } from './api.js';
+import { definitionOf } from './definitions.js';
+import { checkIdentity, creationTimeOf, sendFor } from './identity.js';
 import { store } from './store.js';
 import { addressAtRisk, find, hasStaticAddress, isSameAcceptance, isStray, obstacleOf, renewalObstacleOf, vacancyIn } from './rows.js';
 
@@ -58,8 +59,9 @@ function hasNothingLeft(job, now) {
 async function planSteps(job, now) {
   const r = find(job.key), current = endpointIn(job, now); // the row can be older than an earlier attempt
   if (!r) throw new Refusal('The endpoint no longer exists.');
-  if (current && current.target.toLowerCase() !== job.target.toLowerCase()) throw nameTaken();
-  const isNew = job.retried && current && await canBeKept(job, current, r);
+  const isOriginal = await checkIdentity(job, job.retried) === job.original.created;
+  if (isOriginal) job.seen = job.original; // a restart may have restored a moment at which it still worked
+  const isNew = job.retried && current && !isOriginal && await canBeKept(job, current, r);
   const obstacle = job.action === 're-create' && current && !isNew ? renewalObstacleOf(r) : obstacleOf(r);
   if (job.action !== 'delete' && obstacle) throw new Refusal(obstacle);
   const group = r.cluster && r.group && { clusterId: r.cluster.id, nodeGroupId: r.group.id };
@@ -77,32 +79,28 @@ async function planSteps(job, now) {
 /** @param {Definition} definition */
 const zoneGroupSteps = (definition) => definition.zoneGroups.flatMap(() => ['CreateZoneGroup', 'WaitForZoneGroup']);
 
-/**
- * renewDefinition reads the settings of an endpoint that is about to be deleted, because they can
- * change while a job waits.
- * @param {Job} job
- */
+/** ownDefinition returns the current settings of a job's endpoint, so that a later request undoes no change. @param {Job} job @param {boolean} [mayHaveCreated] */
+async function ownDefinition(job, mayHaveCreated) {
+  const { body, zoneGroups } = await definitionOf(job.id), isOriginal = await checkIdentity(job, mayHaveCreated) === job.original.created;
+  return { body, zoneGroups: isOriginal || zoneGroups.length ? zoneGroups : job.definition?.zoneGroups || [] }; // the job may have stopped before the zone group
+}
+
+/** renewDefinition reads the settings of an endpoint that is about to be deleted, because they can change while a job waits. @param {Job} job */
 async function renewDefinition(job) {
-  const isOriginal = await creationTimeOf(job) === job.original.created;
-  job.definition = isOriginal ? await definitionOf(job.id) : await ownDefinition(job);
+  job.definition = await ownDefinition(job);
   const steps = job.steps.filter((step) => !step.endsWith('ZoneGroup'));
   steps.splice(steps.indexOf('WaitForCreation') + 1, 0, ...zoneGroupSteps(job.definition));
   Object.assign(job, { steps, planned: (job.planned || 0) + steps.length - job.steps.length });
 }
 
 /**
- * canBeKept reports whether a retry can continue with the endpoint that it finds, because an earlier
- * attempt may have created it, and the remaining steps make it work. It throws if the endpoint is
- * another client's.
+ * canBeKept reports whether a retry can continue with the endpoint that an earlier attempt has created,
+ * because the remaining steps make it work.
  * @param {Job} job
  * @param {import('./store.js').PrivateEndpoint} current
  * @param {Row} r
  */
 async function canBeKept(job, current, r) {
-  if (await creationTimeOf(job) === job.original.created) {
-    job.seen = job.original; // a restart may have restored a moment at which it still worked
-    return false;
-  }
   job.definition = await ownDefinition(job);
   const badlyRegistered = r.flawed && r.here && r.here.state !== 'DISCOVERED'; // as in the scenario of a restarted server
   return current.provisioningState !== 'Deleting' && mayWork(current.connectionStatus) && !badlyRegistered;
@@ -158,36 +156,24 @@ const showsEffect = {
 };
 
 /**
- * checkStillUnwanted throws if another client has accepted or re-created the endpoint since the user
+ * checkStillUnwanted throws if another client has made the endpoint work since the user
  * saw it. It reads both clouds again, because the other jobs can take minutes after the snapshot.
  * @param {Job} job
  * @returns {Promise<Snapshot>} the new snapshot
  */
 async function checkStillUnwanted(job) {
-  const [now, created] = await Promise.all([call('GET', 'snapshot'), creationTimeOf(job)]), { seen } = job;
+  const now = await call('GET', 'snapshot'), { seen } = job;
   const connection = endpointIn(job, now)?.connectionStatus, listed = registrationIn(job, now);
   const sameRegistration = listed?.id === seen.here?.id && listed?.state === seen.here?.state;
   const accepted = showsEffect.Accept(job, now) && !sameRegistration;
   const expected = mayWork(seen.connection) && isSameAcceptance(seen, listed);
-  const recovered = mayWork(connection) && (accepted || connection !== seen.connection) && !expected, replaced = created && created !== seen.created;
-  if (recovered || replaced) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
+  const recovered = mayWork(connection) && (accepted || connection !== seen.connection) && !expected;
+  if (recovered) throw new Refusal('It was accepted or re-created after you selected it.', '', 409);
   return now;
-}
-
-/** checkStillOwn throws if another client has replaced the endpoint that a re-creation has created. @param {Job} job */
-async function checkStillOwn(job) {
-  if (job.action === 're-create' && !await recognizeEndpoint(job)) throw nameTaken();
 }
 
 /** zoneGroupOf returns the first private DNS zone group that a job has still to wait for. @param {Job} job */
 const zoneGroupOf = ({ definition, steps }) => (definition?.zoneGroups || []).slice(-steps.filter((step) => step === 'WaitForZoneGroup').length)[0];
-
-/** sendFor sends a job's request, unless the user has canceled the job meanwhile. @param {Job} job @param {Parameters<typeof send>} request */
-async function sendFor(job, ...request) {
-  if (job.error) return;
-  job.sent = true;
-  await send(...request);
-}
 
 /**
  * requestSteps are the steps that change something. A step is repeated after a lost response, so it
@@ -212,28 +198,25 @@ const requestSteps = {
     if (!endpointIn(job, now) && mustWaitForAddress(job, now)) return 'later';
     const fresh = await call('GET', 'snapshot'), state = endpointIn(job, fresh)?.provisioningState; // a PUT would overwrite an endpoint that has just appeared
     if (!state && mustWaitForAddress(job, fresh)) return 'later';
-    if (state) job.definition = await ownDefinition(job);
+    if (state) job.definition = await ownDefinition(job, true);
     if (showsEffect.CreateEndpoint(job, fresh)) return;
     await sendFor(job, 'PUT', azurePath(job.id), job.definition?.body);
-    await recognizeEndpoint(job); // the journal may have dropped the request by the time of a retry
+    await checkIdentity(job, true); // the journal may have dropped the request by the time of a retry
   },
   async RepeatCreation(job, now) {
-    if (await creationTimeOf(job) !== job.seen.created) throw new Refusal('It was deleted or re-created after you selected it.', '', 409);
+    if (!endpointIn(job, now)) throw new Refusal('The endpoint no longer exists.', '', 409);
     if (!showsEffect.RepeatCreation(job, now)) await sendFor(job, 'PUT', azurePath(job.id), (await definitionOf(job.id)).body);
   },
   async CreateZoneGroup(job) {
     const { path, body } = zoneGroupOf(job);
-    await checkStillOwn(job);
     await sendFor(job, 'PUT', path, body);
   },
   async Accept(job, now) {
     const { state, message } = registrationIn(job, now) || {};
     if (state === 'ACTIVE') return;
     if (state === 'FAILED') throw new Refusal(`TiDB Cloud could not accept it. Reason: ${message || 'not reported'}`, 'tidbcloud', 400);
-    if (state === 'DISCOVERED' && !job.accepted) {
-      await checkStillOwn(job);
-      await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
-    } else if (state !== 'PENDING') throw new Refusal('It is no longer registered in TiDB Cloud.', 'tidbcloud', 400);
+    if (state === 'DISCOVERED' && !job.accepted) await sendFor(job, 'POST', job.registrations, { endpointId: job.id, privateIpAddress: endpointIn(job, now)?.privateIpAddress });
+    else if (state !== 'PENDING') throw new Refusal('It is no longer registered in TiDB Cloud.', 'tidbcloud', 400);
     job.accepted = true;
     return 'later'; // the activation can still fail
   },
