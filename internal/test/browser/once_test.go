@@ -2,6 +2,7 @@ package browser
 
 import (
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
@@ -46,6 +47,26 @@ func TestWizardActsOnceWhileReadsAreSlow(t *testing.T) {
 	w.sim.Journal().AssertWrites(t, "PUT privateEndpoints/pe", "POST privateEndpointConnections")
 	b.until(`!document.querySelector('.message.bad')`)
 	b.quiet()
+}
+
+func TestClockButtonsCountEveryPress(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	w.create("pe", w.cluster.ServiceID)
+	b := open(t, w.page(""))
+	start := w.sim.Now()
+	b.eval(`window.real = fetch, void (window.fetch = (url, init) => url.endsWith('/clock') ? (window.fetch = real, Promise.reject()) : real(url, init))`, nil)
+	b.click("Next event") // a failure must not affect later presses
+	b.sees("Cannot reach the simulator")
+	// Azure takes 20 seconds, and TiDB Cloud 30 more.
+	for i, want := range []time.Duration{50*time.Second + time.Millisecond, 170*time.Second + time.Millisecond} {
+		release := b.hold(`url.endsWith('/Advance')`)
+		b.click([]string{"Next event", "+1 min"}[i])
+		b.clickAgain(".clock [aria-busy=true]", 2)
+		release()
+		eventually(t, want.String()+" to pass", func() bool { return w.sim.Now().Sub(start) == want })
+		b.until(`!document.querySelector('[aria-busy=true]')`)
+	}
 }
 
 // TestDoubleClickActsOnce sends the second click when the button already offers another action.

@@ -12,11 +12,13 @@ export const registrations = (c) => `/v1beta1/clusters/${c.clusterId}/tidbNodeGr
 /** advance moves the clock. @param {number} ms */
 export const advance = (ms) => command('Advance', { duration: `${Math.max(1, Math.ceil(ms))}ms` });
 
-/** nextEvent advances the clock to the next scheduled event. */
-export async function nextEvent() {
+let stepping = Promise.resolve();
+
+/** nextEvent advances the clock to the next scheduled event. Calls take turns, because each must read the clock that the last has set. */
+export const nextEvent = () => stepping = stepping.catch(() => {}).then(async () => {
   const { now: at, next } = await call('GET', 'clock');
   if (next) await advance(Date.parse(next) - Date.parse(at) + 1);
-}
+});
 
 /** skip advances the clock one event at a time until done returns true. @param {() => boolean} done */
 export async function skip(done) {
