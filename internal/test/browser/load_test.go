@@ -34,7 +34,7 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	b.eval(`window.report`, &report)
 	for _, want := range []string{
 		"The file kept these active: Reads are stale; All virtual networks are full; The next acceptance will fail.",
-		"The load changed these variables", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
+		"Values that your clients use have changed.", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
 	} {
 		if !strings.Contains(report, want) {
 			t.Fatalf("%q is missing in\n%s", want, report)
@@ -126,14 +126,19 @@ func TestVariablesWarningEnds(t *testing.T) {
 		},
 		"loaded again": func(b *tab, _ *world, state []byte) {
 			b.loadFile(state)
-			b.sees("The load changed no variables.")
+			b.verdict("Loaded saved.json")
+			b.wantText(`document.querySelector('.panel .cause').innerText`, "Values that your clients use have changed. Their old credentials remain valid.")
+			b.until(warns)
+			b.click("Dismiss the message")
+			b.loadFile(state)
+			b.sees("No variables have changed.")
 			b.sees("All faults were cleared.")
 			b.review("loaded-unchanged")
 		},
 		"reset by another client": func(b *tab, w *world, _ []byte) {
 			w.post("reset", "{}")
 			w.post("commands/Pause", "{}")
-			b.until(`document.querySelector('#pause').innerText === 'Resume'`)
+			b.until(`document.querySelector('#pause').innerText === 'Resume' && !` + warns)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -160,8 +165,8 @@ func TestVariablesWarningOutlastsARestart(t *testing.T) {
 	b.verdict("Which cluster")
 	b.loadFile(newWorld(t, nil).save().Bytes())
 	b.until(warns + ` && document.querySelector('#pause').innerText === 'Pause'`)
-	interrupt(func() { w.post("reset", "{}") })
-	b.wantText(`String(`+warns+`)`, "true")
+	interrupt(func() { w.post("reset", `{"clusters":[{"name":"other"}],"networks":[{"name":"other"}]}`) })
+	b.sees("Copy the variables again, because 1 of them changed.")
 }
 
 func TestLoadErrorBelongsToItsFile(t *testing.T) {

@@ -3,11 +3,11 @@ import { html, useState } from '../preact-htm.js';
 import { actives } from './active-faults.js';
 import { ask, call, messageOf, Refusal } from './api.js';
 import { Do, Head } from './components.js';
-import { CopyEnvironment } from './connect.js';
+import { CopyEnvironment, outdatedVariables, variables } from './connect.js';
 import { jobs } from './jobs.js';
 import { go, within } from './routing.js';
 import { endpoints, many } from './rows.js';
-import { changed, say, store, useStore, warn } from './store.js';
+import { changed, say, store, useStore } from './store.js';
 
 /**
  * Report is what a load did. faults are the names of those that the file kept active.
@@ -33,14 +33,7 @@ export function chooseFile(input) {
   if (store.file) go(within('load'));
 }
 
-/** variables returns the lines that set the server's environment variables. */
-const variables = async () => store.routes.includes('GET /_sim/environment') ? (await ask('GET', 'environment')).split('\n') : [];
-
-/**
- * replaceState sends a request that replaces the simulator state. It returns the names of the variables
- * that have changed, and whether a paused clock has resumed. It also warns of the changed variables.
- * @param {() => Promise<unknown>} request
- */
+/** replaceState sends a request that replaces the simulator state, and reports whether a paused clock has resumed. @param {() => Promise<unknown>} request */
 async function replaceState(request) {
   const before = await variables(), wasPaused = store.status?.clock.paused;
   store.replacing = true;
@@ -49,11 +42,9 @@ async function replaceState(request) {
     changed();
     throw e;
   });
-  const [after, clock] = await Promise.all([variables(), call('GET', 'clock')]);
-  const differing = [...before, ...after].filter((line) => !before.includes(line) || !after.includes(line));
-  const names = [...new Set(differing.flatMap((line) => /\w+(?==)/.exec(line)?.[0] || []))];
-  warn(names.length ? `Copy the variables again, because ${names.length} of them changed.` : '');
-  return { variables: names, resumed: Boolean(wasPaused && !clock.paused) };
+  store.oldVariables ??= before; // clients may still have those from before an earlier load
+  changed();
+  return Boolean(wasPaused && !(await call('GET', 'clock')).paused);
 }
 
 /** loadError returns the message without the name of the Go function. @param {unknown} e */
@@ -61,17 +52,17 @@ const loadError = (e) => messageOf(e).replace(/: simulator: load(: not a saved s
 
 /** load replaces the simulator state with a file. @param {File} file @param {(report: Report) => void} show */
 async function load(file, show) {
-  const effects = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
+  const resumed = await replaceState(() => call('PUT', 'state', file)).catch((e) => {
     throw new Error(`Could not load ${file.name}. ${loadError(e)}`);
   });
-  show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), ...effects });
+  show({ name: file.name, faults: actives(await call('GET', 'faults')).map((a) => a.name), variables: await outdatedVariables(), resumed });
   store.file = null;
   changed();
 }
 
 /** reset restores the initial state. If that cancels jobs, their message stays. */
 async function reset() {
-  const cancels = jobs().length > 0, { resumed } = await replaceState(() => call('POST', 'reset'));
+  const cancels = jobs().length > 0, resumed = await replaceState(() => call('POST', 'reset'));
   if (!cancels) say(`The simulator was reset${resumed ? ', and its clock has resumed' : ''}.`);
   go('#/endpoints');
 }
@@ -86,12 +77,12 @@ const saveFirst = () => html`<${Do} does=${save} done="Saved privatelinksim.json
 /** Loaded reports what a load did. It uses the past tense for what can change while it is open. @param {Report} result */
 function Loaded({ name, faults, variables: names, resumed }) {
   const effects = [
-    ['Variables', names.length ? `The load changed these variables: ${names.join(', ')}.` : 'The load changed no variables.'],
+    ['Variables', names.length ? `Changed: ${names.join(', ')}.` : 'No variables have changed.'],
     ['Faults', faults.length ? `Request faults were cleared. The file kept these active: ${faults.join('; ')}.` : 'All faults were cleared.'],
     ['Clock', `The clock was set to the saved time.${resumed ? ' It was paused, and the load resumed it.' : ''}`],
     ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
   ];
-  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'The load changed values that your clients use. Their old credentials remain valid.' : 'The load kept the IDs and credentials that your clients use.'}</p>
+  return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'Values that your clients use have changed. Their old credentials remain valid.' : 'The IDs and credentials have not changed.'}</p>
     ${names.length > 0 && html`<${CopyEnvironment}/>`}
     <section><ul class="todo">${effects.map(([title, text]) => html`<li key=${title} class="one"><span><b>${title}</b><span class="soft">${text}</span></span></li>`)}</ul></section>`;
 }

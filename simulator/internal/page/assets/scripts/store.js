@@ -49,7 +49,7 @@ export const store = {
   tasks: /** @type {Map<string, Task>} */ (new Map()), // what the jobs of this tab are doing, by the key of the row
   file: /** @type {File | null} */ (null), // the state file that waits for confirmation
   message: /** @type {Message | null} */ (null),
-  warning: '', // shown whenever there is no message, until it is followed, dismissed or about a previous state
+  oldVariables: /** @type {string[] | null} */ (null), // from before this tab's loads and resets, until the user copies the variables or dismisses the warning
 };
 
 /** @type {Set<() => void>} */
@@ -121,12 +121,6 @@ export function retract(text) {
   if (store.message?.text === text) say('');
 }
 
-/** warn shows a message that later messages only cover. An empty text dismisses it. @param {string} text */
-export function warn(text) {
-  store.warning = text;
-  changed();
-}
-
 /** now returns the simulated time in milliseconds, extrapolated from the last status. */
 export function now() {
   const c = store.status?.clock;
@@ -167,8 +161,6 @@ export function listen() {
     }
     if (another) {
       if (store.message?.tone === 'bad') store.message = null;
-      // A restart does not bring the old variables back, and this tab's own response can arrive before the event.
-      if (store.live && !store.replacing) store.warning = '';
       store.replacing = false;
       store.wasReset = store.live; // a restart ends the stream
       store.entries = [];
