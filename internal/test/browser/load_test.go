@@ -13,7 +13,7 @@ import (
 func TestLoadReportsWhatItDid(t *testing.T) {
 	t.Parallel()
 	requireChromium(t)
-	saved := newServedWorld(t, "-seed", "1")
+	saved := newServedWorld(t, "-seed", "1", "-latency", "instant")
 	saved.post("faults", `{"kind":"lose-reply"}`)
 	saved.post("requests", `{"method":"PUT","path":"`+strings.Split(saved.subnet, "/resourceGroups/")[0]+`/resourceGroups/apps?api-version=2021-04-01","body":{"location":"eastus2"}}`)
 	saved.post("faults", `{"status":503,"times":-1}`)
@@ -25,16 +25,23 @@ func TestLoadReportsWhatItDid(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "saved.json")
 	saved.must(os.WriteFile(file, state, 0o600))
 
-	b := open(t, newServedWorld(t, "-seed", "2").page(""))
+	w := newServedWorld(t, "-seed", "2")
+	b := open(t, w.page(""))
 	b.until(`document.querySelector('#speed').innerText.startsWith('paused')`)
 	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{file}))
+	b.eval(holdEvents, nil) // the report must not show the timing of the old state
 	b.click("Replace state")
+	b.lacks("Replace state")
+	b.wantText(`document.querySelector('.panel [role=status]').innerText`, "")
+	b.eval(`release()`, nil)
+	w.post("clock/advance", `{"duration":"1s"}`)
 	b.until(`window.report = document.body.innerText.includes('Loaded saved.json') && document.body.innerText`)
 	var report string
 	b.eval(`window.report`, &report)
 	for _, want := range []string{
 		"The file kept these active: Reads are stale; All virtual networks are full; The next acceptance will fail.",
 		"Values that your clients use have changed.", "TIDBCLOUD_CLUSTER_ID", "It was paused, and the load resumed it.",
+		"Operations now finish instantly, even while the clock is paused.",
 	} {
 		if !strings.Contains(report, want) {
 			t.Fatalf("%q is missing in\n%s", want, report)
@@ -133,6 +140,7 @@ func TestVariablesWarningEnds(t *testing.T) {
 			b.loadFile(state)
 			b.sees("No variables have changed.")
 			b.sees("All faults were cleared.")
+			b.sees("Operations now take simulated time. The clock runs at 60 × real time.")
 			b.review("loaded-unchanged")
 		},
 		"reset by another client": func(b *tab, w *world, _ []byte) {

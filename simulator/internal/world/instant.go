@@ -33,6 +33,9 @@ func (s *State) setInstant(now time.Time, a InstantArguments) error {
 	return nil
 }
 
+// Instant reports whether operations take no time.
+func (s *State) Instant() bool { return s.kernel.Durations.AllInstant() }
+
 // endOfWork returns when the steps in progress are complete. It ignores timers, such as the end of
 // a read lag or the automatic resumption of a cluster.
 func (s *State) endOfWork(now time.Time) time.Time {

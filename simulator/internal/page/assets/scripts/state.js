@@ -80,6 +80,7 @@ function Loaded({ name, faults, variables: names, resumed }) {
     ['Variables', names.length ? `Changed: ${names.join(', ')}.` : 'No variables have changed.'],
     ['Faults', faults.length ? `Request faults were cleared. The file kept these active: ${faults.join('; ')}.` : 'All faults were cleared.'],
     ['Clock', `The clock was set to the saved time.${resumed ? ' It was paused, and the load resumed it.' : ''}`],
+    ['Timing', store.status?.instant ? 'Operations now finish instantly, even while the clock is paused.' : `Operations now take simulated time. The clock runs at ${store.status?.pace} × real time.`],
     ['Timeline', 'The timeline was rebuilt from the file. It has only the changes, and does not show what clients received.'],
   ];
   return html`<h2 class="verdict">Loaded ${name}</h2><p class="cause">${names.length ? 'Values that your clients use have changed. Their old credentials remain valid.' : 'The IDs and credentials have not changed.'}</p>
@@ -91,7 +92,7 @@ function Loaded({ name, faults, variables: names, resumed }) {
 export function Load() {
   const { file } = useStore(), head = html`<${Head} back=${within()}>Load<//>`;
   const [loaded, show] = useState(/** @type {Report | null} */ (null)); // it is outdated once the user has left the panel
-  if (loaded && !file) return html`${head}<div role="status"><${Loaded} ...${loaded}/></div>`;
+  if (loaded && !file) return html`${head}<div role="status">${!store.replacing && html`<${Loaded} ...${loaded}/>`}</div>`; // the report needs the new status
   if (!file) return html`${head}<h2 class="verdict">No file selected</h2><p class="cause">Select Load in the bottom bar to choose a state file.</p>`;
   return html`${head}<h2 class="verdict">Load ${file.name}?</h2>
     <p class="cause">This replaces ${replaced()}</p>

@@ -4,7 +4,7 @@ import { call, command, messageOf, Refusal, Silence } from './api.js';
 
 /**
  * @typedef {{now: string, speed: number, paused?: boolean, next?: string}} Clock
- * @typedef {{world: number, version: number, entries: number, dropped: number, clock: Clock, pace: number}} Status
+ * @typedef {{world: number, version: number, entries: number, dropped: number, clock: Clock, pace: number, instant?: boolean}} Status
  * @typedef {{id: string, serviceId: string, serviceState: string, serviceDnsName: string}} NodeGroup
  * @typedef {{id: string, displayName: string, regionId: string, state: string, nodeGroups: NodeGroup[]}} Cluster
  * @typedef {{id: string, location: string, provisioningState: string, privateIpAddress: string, target: string, connectionStatus: string, subnetId: string}} PrivateEndpoint
