@@ -105,6 +105,15 @@ func TestWizardExplainsWhatStopsIt(t *testing.T) {
 	b.review("step-3")
 	b.fill("#address", "10.0.0.99")
 	b.verdict("pe cannot be accepted yet")
+	release := b.hold(stateReads) // the wizard never shows that pe is missing
+	w.post("clock/advance", `{"duration":"1ms"}`)
+	b.until(`window.held.length`)
+	w.deletes("pe")
+	w.settle()
+	w.post("commands/AddEndpoint", fmt.Sprintf(`{"name":"pe","subnetId":%q,"state":"Discovered","privateIpAddress":"10.0.0.77"}`, w.subnet))
+	release()
+	b.sees("pe at 10.0.0.77")
+	b.wantText(`document.querySelector('#address').value`, "10.0.0.77")
 	w.deletes("pe")
 	w.settle()
 	b.sees("Step 2 of 4. pe was deleted.")
@@ -162,10 +171,16 @@ func TestWizardIgnoresALateListOfNetworks(t *testing.T) {
 	})`, nil)
 	b.click("Continue")
 	b.until(`window.release`)
-	w.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "later"})
+	later := w.sim.AddVirtualNetwork(simulator.VirtualNetwork{Name: "later"})
 	b.until(subnetOptions + `.includes('later/default')`)
 	b.eval(`release(), new Promise(requestAnimationFrame)`, nil)
 	b.wantText(`String(`+subnetOptions+`.includes('later/default'))`, "true")
+
+	b.choose(".steps select", later) // the choice ends with its subnet
+	w.send("DELETE", later+"?api-version=2025-09-01", "null")
+	b.settleUntil(w, `!`+subnetOptions+`.includes('later/default')`)
+	b.click("Create endpoint")
+	b.sees("in vnet/default")
 	b.quiet()
 }
 
