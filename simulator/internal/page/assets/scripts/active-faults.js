@@ -14,8 +14,8 @@ import { clusterName, many, nameOf } from './rows.js';
  * Active is a fault that can be stopped. id is the simulator's fault ID or the name of a setting.
  * name is the title, and what describes the effect. overridden reports whether another fault takes
  * all of its requests, and note names an older fault that can take some. lasting reports whether it
- * takes every request that it matches.
- * @typedef {{id: string, name: string, what: string, since: number, until: number, fired: number, end: () => Promise<unknown>, fault?: Fault, overridden?: boolean, lasting?: boolean, note?: string}} Active
+ * takes every request that it matches. waiting is the number of requests that stopping it would release.
+ * @typedef {{id: string, name: string, what: string, since: number, until: number, fired: number, waiting?: number, end: () => Promise<unknown>, fault?: Fault, overridden?: boolean, lasting?: boolean, note?: string}} Active
  */
 
 /** @param {Requests} requests */
@@ -44,9 +44,12 @@ function barrierOf(requests, live) {
 /** overriddenBy marks a fault that no request can reach. @param {Active} a @param {Fault} cover @returns {Active} */
 const overriddenBy = (a, cover) => ({ ...a, name: `${a.name} (overridden)`, what: `No effect until “${faultName(cover)}” ends`, overridden: true });
 
+/** waitingFor counts the delays that stopping a fault would end. A negative delay lasts until the client gives up. @param {Fault} f */
+const waitingFor = (f) => parseFloat(f.delay || '') > 0 ? store.entries.filter((e) => e.Waiting && e.FaultID === f.id).length : 0;
+
 /** @param {Fault} f @param {string} what @returns {Active} */
 const activeOf = (f, what) => ({
-  id: f.id, name: faultName(f), what, since: Date.parse(f.since || ''), until: Date.parse(f.until || '') || 0, fired: f.fired, fault: f, end: () => call('DELETE', 'faults/' + encodeURIComponent(f.id)),
+  id: f.id, name: faultName(f), what, since: Date.parse(f.since || ''), until: Date.parse(f.until || '') || 0, fired: f.fired, waiting: waitingFor(f), fault: f, end: () => call('DELETE', 'faults/' + encodeURIComponent(f.id)),
 });
 
 /** describeFault describes a fault that awaits requests. Only the oldest matching fault applies to a request. @param {Fault} f @param {Fault[]} older @returns {Active} */
@@ -56,9 +59,6 @@ function describeFault(f, older) {
   const rival = older.find((o) => mayOverlap(o, f));
   return { ...activeOf(f, outageOf(f)?.effect || `Applies to ${faultScope(f)}`), lasting: takesAll(f, f), note: rival && `“${faultName(rival)}” overrides it for a request that matches both.` };
 }
-
-/** holdsRequests reports whether stopping a fault would end a delay. A negative delay lasts until the client gives up. @param {Fault} f */
-const holdsRequests = (f) => parseFloat(f.delay || '') > 0 && store.entries.some((e) => e.Waiting && e.FaultID === f.id);
 
 /** staleRequests returns the reads that a lag affects. @param {import('./store.js').Hindrance} lag @returns {Requests[]} */
 const staleRequests = ({ azure, operations, tidbCloud }) => [...azure || operations ? ['azure'] : [], ...tidbCloud ? ['tidbcloud'] : []].map((cloud) => ({ cloud, method: 'GET' }));
@@ -75,7 +75,7 @@ function rankOf({ overridden, lasting, fault }) {
 export function actives({ faults, failures, settings } = store.faults) {
   const { live = [], spent = [] } = Object.groupBy(faults, (f) => f.over || f.until && Date.parse(f.until) <= now() ? 'spent' : 'live');
   const list = live.map((f, i) => describeFault(f, live.slice(0, i)));
-  for (const f of spent.filter(holdsRequests)) list.push({ ...activeOf(f, 'Delays no new requests. Stop it to end the current delays'), until: 0 });
+  for (const f of spent.filter(waitingFor)) list.push({ ...activeOf(f, 'Delays no new requests. Stop it to end the current delays'), until: 0 });
   /**
    * add lists a fault inside a cloud, which has an effect only on requests that arrive there.
    * @type {(id: string, name: string, what: string, affected: Requests[], end: () => Promise<unknown>, until?: string) => void}
