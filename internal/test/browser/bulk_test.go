@@ -68,7 +68,7 @@ func TestBulkDeletionCountsFailuresAndEndsWithAReset(t *testing.T) {
 	b.click("Select unlocked")
 	b.click("Delete 2 endpoints")
 	b.sees("1 of 2 failed. Could not delete locked.")
-	b.sees("0 of 2 done, 1 failed")
+	b.sees("All requests sent, 1 failed")
 	b.until(isDeleting)
 	b.click("Reset…")
 	b.sees("It also cancels this tab’s unfinished changes to 1 endpoint.")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -376,4 +377,22 @@ func TestRepairLeavesAnotherClientsWorkAlone(t *testing.T) {
 			b.quiet()
 		})
 	}
+}
+
+// TestTabIsNeededWhileItHasTheOnlySettings re-creates an endpoint that TiDB Cloud does not have to accept.
+func TestTabIsNeededWhileItHasTheOnlySettings(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	account := strings.Replace(w.endpointID("pe"), "Network/privateEndpoints/pe", "Storage/storageAccounts/data1", 1)
+	w.send("PUT", account+"?api-version=2025-01-01", `{"location":"eastus2","kind":"StorageV2","sku":{"name":"Standard_LRS"}}`)
+	w.settle()
+	w.send("PUT", w.endpointID("pe")+"?api-version=2025-09-01", strings.Replace(w.ownedBody("team"), strconv.Quote(w.cluster.ServiceID), strconv.Quote(account)+`,"groupIds":["blob"]`, 1))
+	w.settle()
+	w.post("faults", `{"method":"PUT","later":true}`)
+	b := open(t, w.page("#/endpoints"))
+	b.click("Select pe")
+	b.click("Re-create…")
+	b.click("Re-create pe")
+	b.settleUntil(w, firstJob+`?.error`)
+	b.wantText(`String(`+warnsBeforeClosing+`)`, "true")
 }

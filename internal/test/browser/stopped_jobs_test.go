@@ -25,6 +25,8 @@ func TestOnlyARecreationIsShownAsStopped(t *testing.T) {
 			b.click("Accept…")
 			b.click("Accept 2")
 			b.until(rowStates + ` === 'Pending,Pending' && ` + savedJobs + `.every(job => job.accepted)`)
+			b.until(`/50%\s*All requests sent\s*The clock is stopped/.test(document.querySelector('.progress').innerText) && !` + warnsBeforeClosing)
+			b.review("all-sent")
 			b.hold(stateReads)
 			if end == "cancel" {
 				b.click("Cancel the remaining steps")

@@ -40,7 +40,7 @@ const showsResult = (job) => job.action === 'delete' ? !find(job.key) : job.acce
 /** jobProgress counts the jobs. fraction also includes the completed steps of unfinished jobs. */
 export function jobProgress() {
   const { total } = queue, failed = queue.failures.length, running = runningJobs().filter((job) => !showsResult(job));
-  const remaining = running.reduce((sum, job) => sum + (job.planned ? job.steps.length / job.planned : 1), 0);
+  const remaining = running.reduce((sum, job) => sum + (job.planned ? (job.steps.length - (job.accepted ? 0.5 : 0)) / job.planned : 1), 0);
   return { total, failed, finished: total - failed - running.length, fraction: total ? 1 - remaining / total : 0 };
 }
 
@@ -152,6 +152,9 @@ export function cancelJobs() {
 
 /** onlyWaits reports whether the clouds finish a job without another request. @param {Job} job */
 const onlyWaits = (job) => job.accepted || job.steps.every((step) => step.startsWith('WaitFor'));
+
+/** needsTab reports whether closing the tab would lose a request or the settings of an endpoint. */
+export const needsTab = () => jobs().some((job) => !onlyWaits(job) || needsDefinition(job));
 
 /**
  * interruptJobs ends the jobs of a simulator state that has been replaced. A restarted server may have
