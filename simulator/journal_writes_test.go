@@ -61,7 +61,7 @@ func TestAssertWritesFailsIfAnEmptyJournalIsIncomplete(t *testing.T) {
 		sim.AddCluster(simulator.Cluster{})
 		for i, journal := range []simulator.Journal{sim.Journal(), sim.Journal().Requests(), sim.Journal().Writes()} {
 			got := &lastError{TB: t}
-			if journal.AssertWrites(got); !strings.Contains(got.text, "entries were dropped") {
+			if journal.AssertWrites(got); !strings.Contains(got.text, " dropped: raise Options.JournalLimit") {
 				t.Errorf("limit %d, journal %d: got the failure %q", limit, i, got.text)
 			}
 		}

@@ -70,7 +70,7 @@ func (d door) cutIdleConnections(idle time.Duration, kind CutKind) (cut int, err
 		if len(idlers) > 0 {
 			cause := d.cause("CutIdleConnections")
 			d.tell(now, cause.Command, cutArguments{backdoor.DurationText(idle), kind}, "")
-			d.journal.changes([]kernel.Change{{Time: now, Cloud: kernel.None, Resource: fmt.Sprintf("%d idle connections", len(idlers)), From: "open", To: "cut by " + string(kind), Cause: cause}})
+			d.journal.changes([]kernel.Change{{Time: now, Cloud: kernel.None, Resource: counted(len(idlers), "idle connection", "idle connections"), From: "open", To: "cut by " + string(kind), Cause: cause}})
 		}
 	})
 	for _, l := range idlers {

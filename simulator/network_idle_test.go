@@ -80,8 +80,13 @@ func TestCutIdleConnections(t *testing.T) {
 				if line, err := bufio.NewReader(busy).ReadString('\n'); line != "hello\n" || err != nil {
 					t.Errorf("the connection that was not idle: %q, %v", line, err)
 				}
-				if journal := b.sim.Journal().String(); !strings.Contains(journal, "2 idle connections: open -> cut by "+string(kind)) {
-					t.Errorf("the journal does not have it:\n%s", journal)
+				if _, err := b.sim.CutIdleConnections(0, kind); err != nil {
+					t.Fatal(err)
+				}
+				for _, want := range []string{"2 idle connections", "1 idle connection"} {
+					if journal := b.sim.Journal().String(); !strings.Contains(journal, want+": open -> cut by "+string(kind)) {
+						t.Errorf("the journal does not have %q:\n%s", want, journal)
+					}
 				}
 			})
 		})

@@ -4,6 +4,7 @@ import { link, within } from './routing.js';
 import { brokenStates, deeds, failed, folded, shownDeeds } from './entries.js';
 import { Bar, useLatest } from './list.js';
 import { Icon } from './components.js';
+import { many } from './rows.js';
 import { store, useStore } from './store.js';
 import { clockTime, dayName, span } from './time.js';
 import { Sentence } from './summary.js';
@@ -35,7 +36,7 @@ export function Timeline({ at }) {
       <tr class="day"><th scope="rowgroup" colspan="4">${day}</th></tr>${of.map((d) => html`<${Happened} key=${d.number} d=${d} at=${at} chosen=${d.number === chosen}/>`)}</tbody>`)}</table>`
       : html`<div class="empty"><h2>${heading}</h2><p>${hint}</p></div>`}
     ${found.length > n && html`<p class="end"><button type="button" onClick=${() => more(n + 4 * page)}>Show earlier entries</button></p>`}
-    ${found.length <= n && first > 1 && html`<p class="end soft">The journal has dropped ${first - 1} earlier entries.</p>`}</div>`;
+    ${found.length <= n && first > 1 && html`<p class="end soft">The journal has dropped ${many(first - 1, 'earlier entry', 'earlier entries')}.</p>`}</div>`;
 }
 
 /** whyEmpty returns the heading and the hint for an empty timeline. @param {import('./routing.js').Address} at */
