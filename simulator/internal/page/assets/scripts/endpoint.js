@@ -1,9 +1,9 @@
 // The panel for one endpoint: status, connection path, host name, history and actions.
-import { html, useState, useEffect, useMemo } from '../preact-htm.js';
+import { html, useState, useMemo } from '../preact-htm.js';
 import { azurePath, call, command, look } from './api.js';
 import { link, within } from './routing.js';
 import { historyOf } from './entries.js';
-import { brief, Copy, Do, Head, Icon, Text, pretty } from './components.js';
+import { brief, Copy, Do, Head, Icon, Text, pretty, useLoaded } from './components.js';
 import { ConnectionStrings } from './connection-strings.js';
 import { choose } from './picks.js';
 import { readsAreStale, store } from './store.js';
@@ -28,14 +28,9 @@ async function reach(r) {
 
 /** useReach repeats the check whenever the simulator state changes. @param {Row} r */
 function useReach(r) {
-  const [why, set] = useState(''), possible = r.word === 'Active' && r.here?.host;
-  useEffect(() => {
-    let gone = false;
-    if (!possible) { set(''); return; }
-    reach(r).then((w) => gone || set(w), () => {});
-    return () => { gone = true; };
-  }, [r.key, possible, store.status?.version]);
-  return possible ? why : '';
+  const possible = r.word === 'Active' && r.here?.host;
+  const why = useLoaded(async () => possible ? reach(r) : '', [r.key, possible, store.status?.version]);
+  return possible && why || '';
 }
 
 /**
