@@ -14,7 +14,7 @@ import (
 var (
 	imports = regexp.MustCompile(`(?m)^import \{ (.+) \} from '([^']+)';\n`)
 	exports = regexp.MustCompile(`(?m)^export `)
-	comment = regexp.MustCompile(`(?ms)^/\*\* .*? \*/\n|^/\*\*\n.*?\n \*/\n|^ *// [^\n]*\n|/\*\* @[^\n]*? \*/`)
+	comment = regexp.MustCompile(`(?ms)^/\*\* .*? \*/\n|^/\*\*\n.*?\n \*/\n|^ *// [^\n]*\n| // [^\n]*|/\*\* @[^\n]*? \*/`)
 )
 
 const (
@@ -22,8 +22,8 @@ const (
 	last    = "main.js"          // renders the UI, so it must follow all declarations
 )
 
-// script joins the scripts into one module and removes the type annotations and the comments that
-// fill whole lines.
+// script joins the scripts into one module and removes the type annotations and the comments.
+// So no string may contain two slashes between spaces.
 func script(files map[string][]byte) []byte {
 	var joined bytes.Buffer
 	used := map[string]bool{}

@@ -73,7 +73,7 @@ func TestJoinedScripts(t *testing.T) {
 			}
 		}
 	}
-	if left := regexp.MustCompile(`(?m)^(import .*|export .*|/\*\*.*)`).FindAllString(string(Files()["app.js"]), -1); len(left) != 1 {
+	if left := regexp.MustCompile(`(?m)^(import .*|export .*|/\*\*.*)| // .*`).FindAllString(string(Files()["app.js"]), -1); len(left) != 1 {
 		t.Errorf("app.js has %q, want one import", left)
 	}
 }
