@@ -202,6 +202,7 @@ func TestRecreationStopsIfItsNameIsTaken(t *testing.T) {
 	w.create("pe", w.cluster.ServiceID)
 	release()
 	b.settleUntil(w, isUnfinished+` && `+isNameTaken)
+	b.wantText(`String(`+firstJob+`.definition.body.tags?.team)`, "orders")
 	b.quiet()
 }
 
