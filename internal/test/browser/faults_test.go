@@ -199,7 +199,7 @@ func TestDelayCanBeStoppedWhileARequestWaits(t *testing.T) {
 	b.sees("1 request is waiting")
 	b.verdict("No active faults")
 	b.click("Take TiDB Cloud down")
-	b.sees("1 request is waiting for a delayed response. Stopping a fault does not end the wait.")
+	b.sees("1 request is waiting until its client gives up.")
 	b.review("endless-delay")
 	b.click("Stop fault")
 	giveUp()

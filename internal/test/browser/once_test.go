@@ -84,6 +84,10 @@ func TestDoubleClickActsOnce(t *testing.T) {
 	b.clickAgain(".clock button", 2) // it is repeatable, but did not get the first click
 	b.wantText(`String(held.length)`, "0")
 
+	b.clickAgain(".group button", 1)
+	b.clickAgain(".group button", 2)
+	b.wantText(`document.querySelector('.group button').ariaExpanded`, "true")
+
 	b.click("pe")
 	b.click("Delete…")
 	b.verdict("Delete pe?")

@@ -74,6 +74,7 @@ func TestRepeatedRequestLeavesANamesakeAlone(t *testing.T) {
 		buttons []string
 	}{
 		"accept":    {"POST", []string{"Accept…", "Accept pe"}},
+		"accepted":  {"POST", []string{"Accept…", "Accept pe"}},
 		"repair":    {"POST", []string{"pe", "Repair and accept"}},
 		"wizard":    {"POST", []string{"pe", "Verify and accept", "Accept endpoint"}},
 		"delete":    {"DELETE", []string{"pe", "Delete…", "Delete pe"}},
@@ -98,13 +99,19 @@ func TestRepeatedRequestLeavesANamesakeAlone(t *testing.T) {
 			b.settleUntil(w, `window.release`)
 			w.deletes("pe")
 			w.settle()
-			w.create("pe", w.cluster.ServiceID) // equal settings do not make it the job's
+			want, taken := "DISCOVERED", rowStates+` === 'Active'`
+			if name == "accepted" { // by the other client
+				want, taken = "ACTIVE", `document.querySelector('.message').innerText.includes('Accepted pe')`
+				w.connect("pe", w.cluster, "")
+			} else {
+				w.create("pe", w.cluster.ServiceID) // equal settings do not make it the job's
+			}
 			w.settle()
 			b.eval(`release()`, nil)
-			b.until(`document.querySelector('.message.bad') || ` + rowStates + ` === 'Active'`)
+			b.until(`document.querySelector('.message.bad') || ` + taken)
 			b.wantText(`document.querySelector('.message').innerText.split('. ').at(-1)`, "Another endpoint now has its name.")
-			if got := w.status("pe"); got != "DISCOVERED" {
-				t.Errorf("the registration is %q, want DISCOVERED", got)
+			if got := w.status("pe"); got != want {
+				t.Errorf("the registration is %q, want %s", got, want)
 			}
 		})
 	}

@@ -212,6 +212,7 @@ const requestSteps = {
     await sendFor(job, 'PUT', path, body);
   },
   async Accept(job, now) {
+    if (!job.accepted) await checkIdentity(job); // another client's acceptance of a namesake is no success
     const { state, message } = registrationIn(job, now) || {};
     if (state === 'ACTIVE') return;
     if (state === 'FAILED') throw new Refusal(`TiDB Cloud could not accept it. Reason: ${message || 'not reported'}`, 'tidbcloud', 400);
