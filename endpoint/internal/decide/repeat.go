@@ -40,7 +40,8 @@ func (s State) Leave(g Goal, t Timing, last model.EndpointSnapshot, now time.Tim
 		retryFor: t.retryFor(s.Memory), stopped: now, due: now.Add(pause),
 	}
 	if left.retryFor > t.ConfirmAfter {
-		left.retryFor += s.Refused.RetryPause(t, now) // such retries have a fixed interval, so the last may come that much early
+		// Long retries have a fixed interval, so a call's last attempt can be that long before its end.
+		left.retryFor += s.Refused.RetryPause(t, now)
 	}
 	if !g.Removes() {
 		// An interrupted change may have succeeded, and stale reads must then get their full time.

@@ -74,7 +74,7 @@ func (r *Run) createRefusedUnseen(ctx context.Context, err error) error {
 		r.subnet.retried = true
 		return r.createRefused(ctx, err)
 	}
-	r.state.Doubt, r.outcome.Looked = r.subnet.earlier, true // a short call may have no time for another read
+	r.state.Doubt, r.outcome.Looked = r.subnet.earlier, true    // a short call may have no time for another read
 	r.subnet, r.notFound = unseenSubnet{decided: true}, missing // the run confirms it like any missing resource
 	r.state.AllowRetry(model.ActionCreateEndpoint)
 	return nil
