@@ -47,9 +47,9 @@ func (w *world) workerWith(ctx context.Context, function any) (result string, st
 // typeOf returns the type of a workflow's current run.
 func (w *world) typeOf(ctx context.Context, id string) string {
 	w.t.Helper()
-	described, err := w.temporal.DescribeWorkflowExecution(ctx, id, "")
+	described, err := w.temporal.DescribeWorkflow(ctx, id, "")
 	w.must(err)
-	return described.GetWorkflowExecutionInfo().GetType().GetName()
+	return described.WorkflowType.Name
 }
 
 // A run of the last release resumes after an upgrade, and again after a rollback.
